@@ -3,7 +3,6 @@ package io.capstan.dynamo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.store.Catalog;
@@ -67,13 +66,12 @@ class DerivedRowsTest {
         var node = dynamo.cluster.gateways().node(1);
         HybridTime now = HybridTime.ofMillis(node.loop().wallMillis());
         var table = node.view().table("dynamodb.items").orElseThrow().id();
-        dynamo.cluster.<Outcome>await(then ->
+        dynamo.cluster.await(
                 node.cluster()
                         .write(
                                 table,
                                 List.of(),
-                                List.of(HistoryEpoch.begin(Bytes.ofLong(0), now)),
-                                then));
+                                List.of(HistoryEpoch.begin(Bytes.ofLong(0), now))));
         dynamo.put("items", "a", 2, "");
 
         assertThat(dynamo.error("GetRecords", "{'ShardIterator':'" + before + "'}"))

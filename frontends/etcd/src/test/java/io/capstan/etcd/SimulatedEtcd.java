@@ -2,6 +2,7 @@ package io.capstan.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
@@ -120,7 +121,7 @@ final class SimulatedEtcd {
     }
 
     void administer(AdminOperation.ClusterAdminOperation operation) {
-        assertThat(cluster.<Outcome>await(then -> node().cluster().administer(operation, then)))
+        assertThat(cluster.await(RequestFailure.outcomeOf(node().cluster().administer(operation))))
                 .isInstanceOf(Outcome.Done.class);
         pass(1);
     }

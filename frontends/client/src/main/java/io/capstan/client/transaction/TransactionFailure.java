@@ -1,10 +1,11 @@
 package io.capstan.client.transaction;
 
+import io.capstan.client.RequestFailure;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 
 /// Why a step of a transaction did not succeed: a refusal, or the unknown outcome of a commit.
-public final class TransactionFailure extends RuntimeException {
+public final class TransactionFailure extends RequestFailure {
     private static final long serialVersionUID = 1L;
 
     /// The statement must begin again, and its transaction can go on. See [SnapshotFreshness].
@@ -13,15 +14,8 @@ public final class TransactionFailure extends RuntimeException {
                     ErrorCode.LEVEL_UNPROVEN,
                     "the snapshot may lack an earlier commit, and rows that it has read have changed since");
 
-    private final transient Outcome outcome;
-
     TransactionFailure(Outcome outcome) {
-        super(
-                outcome instanceof Outcome.Refused refused ? refused.message() : outcome.toString(),
-                null,
-                false,
-                false);
-        this.outcome = outcome;
+        super(outcome);
     }
 
     TransactionFailure(ErrorCode code, String message) {
@@ -32,14 +26,8 @@ public final class TransactionFailure extends RuntimeException {
         return new TransactionFailure(STALE_SNAPSHOT);
     }
 
-    public Outcome outcome() {
-        return outcome;
-    }
-
     /// Whether running the transaction again is safe and can succeed.
     public boolean isRetryable() {
-        return outcome instanceof Outcome.Refused refused
-                && (refused.code() == ErrorCode.TRANSACTION_CONFLICT
-                        || refused.code() == ErrorCode.DEADLOCK);
+        return is(ErrorCode.TRANSACTION_CONFLICT) || is(ErrorCode.DEADLOCK);
     }
 }

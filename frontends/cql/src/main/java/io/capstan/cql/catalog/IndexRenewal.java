@@ -1,17 +1,16 @@
 package io.capstan.cql.catalog;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.cql.ddl.SchemaChange;
 import io.capstan.cql.schema.Keyspace;
 import io.capstan.cql.type.Numbers;
 import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.serving.GatewayNode;
-import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Gives every index new, empty storage after a restore, a recovery, or the upgrade to version 14;
@@ -21,29 +20,18 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: the marks that make nodes distrust the indexes change last, so after a crash it
 /// begins again.
 record IndexRenewal(GatewayNode node, SchemaFollower follower, SchemaWriter writer) {
-    /// `ended` learns whether it has succeeded.
-    void run(Consumer<Boolean> ended) {
-        renew(
-                List.copyOf(follower.schema().keyspaces().keySet()).iterator(),
-                follower.restoreMark(),
-                ended);
-    }
 
-    private void renew(Iterator<String> keyspaces, Bytes mark, Consumer<Boolean> ended) {
-        if (!keyspaces.hasNext()) {
-            clearMarks(mark, ended);
-        } else if (writer.isFull()) {
-            ended.accept(false);
-        } else {
-            String name = keyspaces.next();
-            writer.submit(
-                    schema ->
-                            follower.restoreMark().equals(mark)
-                                    ? renewed(schema.keyspace(name))
-                                    : null,
-                    _ -> renew(keyspaces, mark, ended),
-                    _ -> ended.accept(false));
-        }
+    Promise<Nothing> run() {
+        Bytes mark = follower.restoreMark();
+        return Promise.forEach(
+                        List.copyOf(follower.schema().keyspaces().keySet()),
+                        name ->
+                                writer.submit(schema ->
+                                        follower.restoreMark().equals(mark)
+                                                ? renewed(schema.keyspace(name))
+                                                : null))
+                .then(_ -> clearMarks(mark))
+                .then(_ -> follower.refresh());
     }
 
     private @Nullable SchemaChange renewed(@Nullable Keyspace keyspace) {
@@ -58,18 +46,14 @@ record IndexRenewal(GatewayNode node, SchemaFollower follower, SchemaWriter writ
                         index -> index.unbuilt(Numbers.ofInt((int) node.loop().randomLong()))));
     }
 
-    private void clearMarks(Bytes mark, Consumer<Boolean> ended) {
-        follower.write(
+    private Promise<Boolean> clearMarks(Bytes mark) {
+        return follower.table.writeEvenIfFull(
                 List.of(
                         mark.isEmpty()
                                 ? new Condition.Absent(RestoreMark.KEY)
                                 : new Condition.ValueIs(RestoreMark.KEY, mark)),
                 List.of(
                         new Mutation.Delete(RestoreMark.KEY),
-                        SchemaRows.renewedAfter(node.view().lastRecovery())),
-                outcome ->
-                        follower.refresh(
-                                () -> ended.accept(outcome instanceof Outcome.Done),
-                                _ -> ended.accept(false)));
+                        SchemaRows.renewedAfter(node.view().lastRecovery())));
     }
 }

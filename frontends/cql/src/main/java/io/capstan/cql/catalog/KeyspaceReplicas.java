@@ -1,5 +1,8 @@
 package io.capstan.cql.catalog;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
+import io.capstan.client.RequestFailure;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.DeclaredReplicas;
@@ -9,16 +12,15 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.cql.row.Storage;
 import io.capstan.cql.schema.Keyspace;
 import io.capstan.cql.store.RowStore;
-import io.capstan.cql.store.StoreOutcome;
+import io.capstan.cql.store.StoreFailure;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.ClusterNode;
 import java.time.Duration;
-import java.util.Iterator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Declares the replication of each keyspace for the tables that hold its rows, and tells where
@@ -60,42 +62,41 @@ public final class KeyspaceReplicas {
                                             declaring = false;
                                             lookAgain.run();
                                         });
-        follower.refresh(
-                () -> declare(missing().iterator(), StoreOutcome.DONE, _ -> end.run()),
-                _ -> end.run());
+        StoreFailure.outcomeOf(follower.refresh().then(_ -> declare(missing())))
+                .always(end)
+                .whenDone(_ -> {}, RequestFailure.class, _ -> {});
     }
 
     /// After `ALTER KEYSPACE`. A failure counts only where [#correct] would not make up for it.
-    public void declare(String keyspace, Consumer<StoreOutcome> done) {
-        follower.refresh(
-                () -> {
+    public Promise<Nothing> declare(String keyspace) {
+        return follower.refresh()
+                .then(_ -> {
                     List<Declaration> all = declarations(follower.schema().keyspace(keyspace));
                     boolean isRetried =
                             node.view().allows(Feature.DECLARED_REPLICAS)
                                     && all.stream().noneMatch(this::isOverridden);
-                    declare(
-                            all.iterator(),
-                            StoreOutcome.DONE,
-                            outcome -> done.accept(isRetried ? StoreOutcome.DONE : outcome));
-                },
-                _ -> done.accept(StoreOutcome.DONE));
+                    return isRetried
+                            ? declare(all).recover(StoreFailure.class, _ -> Promise.done())
+                            : declare(all);
+                })
+                .recover(RequestFailure.class, _ -> Promise.done());
     }
 
-    private void declare(
-            Iterator<Declaration> left, StoreOutcome worst, Consumer<StoreOutcome> done) {
-        if (!left.hasNext()) {
-            done.accept(worst);
-            return;
-        }
-        Declaration next = left.next();
-        store.alter(
-                next.table,
-                next.replicas,
-                outcome ->
-                        declare(
-                                left,
-                                outcome instanceof StoreOutcome.Done ? worst : outcome,
-                                done));
+    /// Goes on after a failure, and ends with the last one.
+    private Promise<Nothing> declare(List<Declaration> all) {
+        List<StoreFailure> failures = new ArrayList<>();
+        return Promise.forEach(
+                        all,
+                        each ->
+                                store.alter(each.table, each.replicas)
+                                        .recover(
+                                                StoreFailure.class,
+                                                failure -> {
+                                                    failures.add(failure);
+                                                    return Promise.done();
+                                                }))
+                .then(_ ->
+                        failures.isEmpty() ? Promise.done() : Promise.failed(failures.getLast()));
     }
 
     private List<Declaration> missing() {

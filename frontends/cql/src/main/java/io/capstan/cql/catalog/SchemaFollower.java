@@ -1,12 +1,12 @@
 package io.capstan.cql.catalog;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
+import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.request.Condition;
-import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -16,14 +16,13 @@ import io.capstan.cql.schema.KeyspaceCodec;
 import io.capstan.cql.schema.Schema;
 import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.cluster.Cluster;
+import io.capstan.serving.store.OwnTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// A node's copy of the schema. It waits for changes at the schema's shard, and tells the other
@@ -39,6 +38,7 @@ public final class SchemaFollower {
     private static final int WAIT_MILLIS = 5000;
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
+    final OwnTable table;
     private final GatewayNode node;
     private final SortedMap<String, Keyspace> builtIn;
     private final List<Runnable> listeners = new ArrayList<>();
@@ -63,6 +63,7 @@ public final class SchemaFollower {
     /// `builtIn` has the system keyspaces.
     public SchemaFollower(GatewayNode node, SortedMap<String, Keyspace> builtIn) {
         this.node = node;
+        table = new OwnTable(node, SchemaRows.TABLE, 1);
         this.builtIn = builtIn;
         schema = new Schema(0, builtIn);
     }
@@ -146,81 +147,36 @@ public final class SchemaFollower {
     }
 
     /// Makes the copy at least as new as every change that was acknowledged before this call.
-    void refresh(Runnable done, Consumer<Outcome> failed) {
-        read(0, done, failed);
-    }
-
-    /// A full disk takes it, as a step of dropping something or as a small note.
-    void write(List<Condition> conditions, List<Mutation> mutations, Consumer<Outcome> then) {
-        boolean declares = node.view().allows(Feature.FREEING_PUTS);
-        writeIfRoom(
-                conditions,
-                mutations.stream()
-                        .map(each ->
-                                declares && each instanceof Mutation.Put put
-                                        ? FreeingPuts.declare(put)
-                                        : each)
-                        .toList(),
-                then);
-    }
-
-    void writeIfRoom(List<Condition> conditions, List<Mutation> mutations, Consumer<Outcome> then) {
-        withTable(table -> node.cluster().write(table.id(), conditions, mutations, then), then);
+    Promise<Nothing> refresh() {
+        return read(0);
     }
 
     /// The first statement on the schema creates its table, so that a new cluster has none in the
     /// way of a restore.
     private void follow() {
-        awaitsTable = node.view().table(SchemaRows.TABLE).isEmpty();
+        awaitsTable = !table.exists();
         if (awaitsTable && !snapshot.equals(SchemaRows.empty())) install(SchemaRows.empty());
         if (!stopped && !awaitsTable)
-            read(WAIT_MILLIS, this::follow, _ -> node.loop().schedule(RETRY_DELAY, this::follow));
+            read(WAIT_MILLIS)
+                    .whenDone(
+                            _ -> follow(),
+                            RequestFailure.class,
+                            _ -> node.loop().schedule(RETRY_DELAY, this::follow));
     }
 
-    private void read(int waitMillis, Runnable done, Consumer<Outcome> failed) {
+    private Promise<Nothing> read(int waitMillis) {
         long asked = generation;
         var query = new Query.Program(SchemaRows.call(snapshot.summary()), waitMillis);
-        withTable(
-                table ->
-                        node.cluster()
-                                .submit(
-                                        table.id(),
-                                        Consistency.LINEARIZABLE,
-                                        query,
-                                        outcome -> {
-                                            if (!(outcome instanceof Outcome.Done answer
-                                                    && answer.result()
-                                                            instanceof
-                                                            Result.ProgramOutput(Bytes output))) {
-                                                failed.accept(outcome);
-                                            } else if (output.isEmpty()
-                                                    || (isLoaded()
-                                                            && output.startsWith(
-                                                                    snapshot.summary()))) {
-                                                announce();
-                                                done.run();
-                                            } else if (asked != generation) {
-                                                read(0, done, failed);
-                                            } else {
-                                                install(SchemaRows.Snapshot.decode(output));
-                                                done.run();
-                                            }
-                                        }),
-                failed);
-    }
-
-    private void withTable(Consumer<TableEntry> use, Consumer<Outcome> failed) {
-        node.view()
-                .table(SchemaRows.TABLE)
-                .ifPresentOrElse(
-                        use,
-                        () ->
-                                node.cluster()
-                                        .ensureTable(
-                                                SchemaRows.TABLE,
-                                                Cluster.ownTableOptions(1),
-                                                use,
-                                                failed));
+        return table.submit(Consistency.LINEARIZABLE, query)
+                .then(result -> {
+                    if (!(result instanceof Result.ProgramOutput(Bytes output)))
+                        throw new RequestFailure(new Outcome.Unknown("its answer was lost"));
+                    if (output.isEmpty() || (isLoaded() && output.startsWith(snapshot.summary())))
+                        announce();
+                    else if (asked != generation) return read(0);
+                    else install(SchemaRows.Snapshot.decode(output));
+                    return Promise.done();
+                });
     }
 
     private void install(SchemaRows.Snapshot next) {
@@ -272,10 +228,8 @@ public final class SchemaFollower {
                 || writes.keySet().stream().anyMatch(other -> other != version)) return;
         announcing = true;
         Bytes key = SchemaRows.NODE.concat(Bytes.ofLong(node.view().self().value()));
-        write(
-                List.of(),
-                List.of(new Mutation.Put(key, Bytes.ofLong(version))),
-                _ -> {
+        table.writeEvenIfFull(List.of(), List.of(new Mutation.Put(key, Bytes.ofLong(version))))
+                .always(() -> {
                     announcing = false;
                     if (version != schema.version()) announce();
                 });

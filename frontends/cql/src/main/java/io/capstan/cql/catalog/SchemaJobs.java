@@ -1,16 +1,19 @@
 package io.capstan.cql.catalog;
 
+import io.capstan.client.Promise;
+import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.cql.ddl.SchemaChange;
+import io.capstan.cql.error.CqlException;
 import io.capstan.cql.row.Storage;
 import io.capstan.cql.schema.Index;
 import io.capstan.cql.schema.Keyspace;
 import io.capstan.cql.schema.Schema;
 import io.capstan.cql.schema.Table;
 import io.capstan.cql.store.RowStore;
-import io.capstan.cql.store.StoreOutcome;
+import io.capstan.cql.store.StoreFailure;
 import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.ClusterNode;
@@ -18,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What follows a change of the schema: drops the tables that it no longer names or has never come
@@ -73,8 +75,7 @@ public final class SchemaJobs {
         if (building || !isSchemaOfAllNodes()) return;
         if (follower.distrustsIndexes()) {
             building = true;
-            new IndexRenewal(node, follower, writer)
-                    .run(succeeded -> lookAgain(succeeded, () -> building = false));
+            lookAfter(new IndexRenewal(node, follower, writer).run(), () -> building = false);
             return;
         }
         for (Keyspace keyspace : follower.schema().keyspaces().values()) {
@@ -96,46 +97,31 @@ public final class SchemaJobs {
             awaitingClaim.remove(table);
             return;
         }
-        follower.write(
-                List.of(new Condition.Exists(SchemaRows.unclaimed(table))),
-                List.of(
-                        new Mutation.Delete(SchemaRows.unclaimed(table)),
-                        new Mutation.Put(SchemaRows.garbage(table), Bytes.EMPTY)),
-                _ -> lookAgain(false, () -> awaitingClaim.remove(table)));
+        follower.table
+                .writeEvenIfFull(
+                        List.of(new Condition.Exists(SchemaRows.unclaimed(table))),
+                        List.of(
+                                new Mutation.Delete(SchemaRows.unclaimed(table)),
+                                new Mutation.Put(SchemaRows.garbage(table), Bytes.EMPTY)))
+                .always(() -> lookAgain(false, () -> awaitingClaim.remove(table)));
     }
 
     private void drop(String table) {
         dropping = true;
-        Consumer<Boolean> end = succeeded -> lookAgain(succeeded, () -> dropping = false);
-        store.drop(
-                table,
-                outcome -> {
-                    if (!(outcome instanceof StoreOutcome.Done)) end.accept(false);
-                    else
-                        follower.write(
-                                List.of(),
-                                List.of(new Mutation.Delete(SchemaRows.garbage(table))),
-                                _ ->
-                                        follower.refresh(
-                                                () -> end.accept(true), _ -> end.accept(false)));
-                });
+        List<Mutation> forget = List.of(new Mutation.Delete(SchemaRows.garbage(table)));
+        lookAfter(
+                store.drop(table)
+                        .then(_ -> follower.table.writeEvenIfFull(List.of(), forget))
+                        .then(_ -> follower.refresh()),
+                () -> dropping = false);
     }
 
     private void build(Table table, Index index) {
         building = true;
-        Consumer<Boolean> end = succeeded -> lookAgain(succeeded, () -> building = false);
-        store.buildIndex(
-                Storage.of(table),
-                Storage.of(table, index),
-                outcome -> {
-                    if (!(outcome instanceof StoreOutcome.Done) || writer.isFull())
-                        end.accept(false);
-                    else
-                        writer.submit(
-                                schema -> markBuilt(schema, table, index),
-                                _ -> end.accept(true),
-                                _ -> end.accept(false));
-                });
+        lookAfter(
+                store.buildIndex(Storage.of(table), Storage.of(table, index))
+                        .then(_ -> writer.submit(schema -> markBuilt(schema, table, index))),
+                () -> building = false);
     }
 
     private static @Nullable SchemaChange markBuilt(Schema schema, Table built, Index index) {
@@ -151,6 +137,17 @@ public final class SchemaJobs {
                         table.indexes().stream()
                                 .map(each -> each.equals(index) ? index.asBuilt() : each)
                                 .toList()));
+    }
+
+    private void lookAfter(Promise<?> work, Runnable free) {
+        work.whenDone(
+                _ -> lookAgain(true, free),
+                why -> {
+                    if (!(why instanceof RequestFailure
+                            || why instanceof StoreFailure
+                            || why instanceof CqlException)) node.loop().reportDefect(why);
+                    lookAgain(false, free);
+                });
     }
 
     private void lookAgain(boolean atOnce, Runnable free) {

@@ -2,13 +2,15 @@ package io.capstan.cql.catalog;
 
 import static io.capstan.cql.error.CqlException.check;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
+import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.request.Result;
 import io.capstan.cql.ddl.SchemaChange;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
@@ -28,11 +30,9 @@ import io.capstan.serving.cluster.GatewayKind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,18 +67,15 @@ public final class SchemaWriter {
         @Nullable SchemaChange apply(Schema schema);
     }
 
-    private record Job(
-            Edit edit,
-            boolean needsAllNodes,
-            Consumer<@Nullable SchemaChange> done,
-            Consumer<RuntimeException> failed) {}
+    /// A change, if there was one to make, and the version that has it.
+    private record Written(Optional<SchemaChange> change, long version) {}
 
-    private record Waiter(long version, Runnable then) {}
+    private record Waiter(Promise<Written> agreed, Written written) {}
 
     private final GatewayNode node;
     private final SchemaFollower follower;
     private final RowStore store;
-    private final ArrayDeque<Job> jobs = new ArrayDeque<>();
+    private final ArrayDeque<Promise<Nothing>> turns = new ArrayDeque<>();
     private final List<Waiter> waiters = new ArrayList<>();
 
     public SchemaWriter(GatewayNode node, SchemaFollower follower, RowStore store) {
@@ -89,56 +86,68 @@ public final class SchemaWriter {
         node.view().onChange(this::wakeWaiters);
     }
 
-    public void submit(
-            Edit edit, Consumer<@Nullable SchemaChange> done, Consumer<RuntimeException> failed) {
-        submit(new Job(edit, false, done, failed));
+    public Promise<Optional<SchemaChange>> submit(Edit edit) {
+        return inTurn(edit).map(Written::change);
     }
 
     /// Gives the table new, empty storage. As in Cassandra this needs all nodes: one that did not
     /// hear of it would go on writing to the storage that is about to be dropped.
-    public void truncate(QualifiedName name, Runnable done, Consumer<RuntimeException> failed) {
+    public Promise<Nothing> truncate(QualifiedName name) {
         List<ClusterNode> nodes = gateways().toList();
         int alive = (int) nodes.stream().filter(ClusterNode::isAlive).count();
         if (alive < nodes.size())
             StoreErrors.requireDone(new StoreOutcome.Unavailable(Level.ALL, nodes.size(), alive));
-        submit(
-                new Job(
-                        schema ->
-                                SchemaChange.updated(
-                                        schema.require(name.requireKeyspace()),
-                                        schema.require(name).withStorage("")),
-                        true,
-                        _ -> done.run(),
-                        failed));
+        Edit renewal =
+                schema ->
+                        SchemaChange.updated(
+                                schema.require(name.requireKeyspace()),
+                                schema.require(name).withStorage(""));
+        return inTurn(renewal)
+                .map(written -> {
+                    if (isAnnounced(written.version, _ -> true)) return Nothing.NOTHING;
+                    throw new CqlException(
+                            ErrorKind.TRUNCATE,
+                            "Error during truncate: not all nodes have confirmed it, but it will reach them");
+                });
     }
 
-    private void submit(Job job) {
-        if (isFull())
+    private Promise<Written> inTurn(Edit edit) {
+        if (turns.size() >= MAX_WAITING)
+            return Promise.failed(
+                    new CqlException(
+                            ErrorKind.OVERLOADED,
+                            "too many changes of the schema are waiting; retry later"));
+        turns.add(turns.isEmpty() ? Promise.done() : new Promise<>());
+        return turns.getLast()
+                .then(_ -> attempt(edit, 1))
+                .recover(RequestFailure.class, why -> Promise.failed(notWritten(why.outcome())))
+                .always(() -> {
+                    turns.removeFirst();
+                    if (!turns.isEmpty()) turns.getFirst().complete(Nothing.NOTHING);
+                })
+                .then(this::awaitAgreement);
+    }
+
+    private Promise<Written> attempt(Edit edit, int number) {
+        if (number > MAX_ATTEMPTS)
             throw new CqlException(
-                    ErrorKind.OVERLOADED,
-                    "too many changes of the schema are waiting; retry later");
-        jobs.add(job);
-        if (jobs.size() == 1) attempt(1);
+                    ErrorKind.OVERLOADED, "other nodes keep changing the schema; retry later");
+        return follower.refresh()
+                .then(_ -> {
+                    Schema schema = follower.schema();
+                    SchemaChange change = edit.apply(schema);
+                    if (change == null)
+                        return Promise.of(new Written(Optional.empty(), schema.version()));
+                    var written = new Written(Optional.of(change), schema.version() + 1);
+                    return write(schema, change)
+                            .then(isWritten ->
+                                    isWritten ? Promise.of(written) : attempt(edit, number + 1));
+                });
     }
 
-    boolean isFull() {
-        return jobs.size() >= MAX_WAITING;
-    }
-
-    private void attempt(int number) {
-        follower.refresh(
-                () -> guarded(() -> compute(number)), outcome -> fail(notWritten(outcome)));
-    }
-
-    private void compute(int number) {
-        Schema schema = follower.schema();
+    /// False if another node has changed the schema first.
+    private Promise<Boolean> write(Schema schema, SchemaChange change) {
         Bytes stamp = follower.stamp();
-        SchemaChange change = jobs.getFirst().edit.apply(schema);
-        if (change == null) {
-            Job job = finish();
-            awaitAgreement(schema.version(), () -> job.done.accept(null));
-            return;
-        }
         Keyspace before = schema.keyspace(change.keyspace());
         Keyspace after = change.after() == null ? null : withStorage(change.after());
         var mutations =
@@ -163,32 +172,31 @@ public final class SchemaWriter {
             conditions.add(new Condition.Exists(SchemaRows.unclaimed(table)));
             mutations.add(new Mutation.Delete(SchemaRows.unclaimed(table)));
         }
-        Consumer<Outcome> then =
-                outcome -> written(outcome, change, schema.version() + 1, created, number);
+
         boolean frees =
                 change.verb() == SchemaChange.Verb.DROPPED || !missingIn(after, before).isEmpty();
-        Runnable write =
-                frees
-                        ? () -> follower.write(conditions, mutations, then)
-                        : () -> follower.writeIfRoom(conditions, mutations, then);
-        if (after == null || created.isEmpty()) write.run();
-        else create(created, Storage.replication(after), write);
+        Promise<Nothing> prepared =
+                after == null || created.isEmpty()
+                        ? Promise.done()
+                        : create(created, Storage.replication(after));
+        return prepared.then(_ ->
+                dropUnlessWritten(
+                        created,
+                        frees
+                                ? follower.table.writeEvenIfFull(conditions, mutations)
+                                : follower.table.write(conditions, mutations)));
     }
 
-    private void create(List<String> tables, DeclaredReplicas replication, Runnable then) {
+    private Promise<Nothing> create(List<String> tables, DeclaredReplicas replication) {
         var unclaimed = new ArrayList<Mutation>();
         for (String table : tables)
             unclaimed.add(new Mutation.Put(SchemaRows.unclaimed(table), Bytes.EMPTY));
-        BiConsumer<String, Consumer<StoreOutcome>> create =
-                (table, done) -> store.create(table, replication, done);
-        follower.write(
-                List.of(),
-                unclaimed,
-                outcome -> {
-                    if (outcome instanceof Outcome.Done)
-                        guarded(() -> each(tables.iterator(), create, then));
-                    else fail(notWritten(outcome));
-                });
+        return StoreErrors.translated(
+                follower.table
+                        .writeEvenIfFull(List.of(), unclaimed)
+                        .then(_ ->
+                                Promise.forEach(
+                                        tables, table -> store.create(table, replication))));
     }
 
     private Keyspace withStorage(Keyspace keyspace) {
@@ -221,60 +229,32 @@ public final class SchemaWriter {
         return List.copyOf(names);
     }
 
-    private void each(
-            Iterator<String> tables,
-            BiConsumer<String, Consumer<StoreOutcome>> action,
-            Runnable then) {
-        if (!tables.hasNext()) {
-            then.run();
-            return;
-        }
-        action.accept(
-                tables.next(),
-                outcome ->
-                        node.loop()
-                                .execute(() ->
-                                        guarded(() -> {
-                                            StoreErrors.requireDone(outcome);
-                                            each(tables, action, then);
-                                        })));
-    }
-
-    private void written(
-            Outcome outcome, SchemaChange change, long version, List<String> created, int number) {
-        if (outcome instanceof Outcome.Done done
-                && !(done.result() instanceof Result.ConditionFailed)) {
-            Job job = finish();
-            awaitAgreement(
-                    version,
-                    () -> {
-                        if (!job.needsAllNodes || isAnnounced(version, _ -> true))
-                            job.done.accept(change);
-                        else
-                            job.failed.accept(
-                                    new CqlException(
-                                            ErrorKind.TRUNCATE,
-                                            "Error during truncate: not all nodes have confirmed it, but it will reach them"));
-                    });
-            return;
-        }
-        if (outcome instanceof Outcome.Unknown(String reason)) {
-            fail(
-                    StoreErrors.timedOut(
-                            new StoreOutcome.Timeout(
-                                    Level.QUORUM, 0, 1, StoreOutcome.Step.SIMPLE, reason)));
-            return;
-        }
-        // These names are this attempt's alone, and no schema has them.
-        for (String table : created) store.drop(table, _ -> {});
-        if (outcome instanceof Outcome.Done && number < MAX_ATTEMPTS) attempt(number + 1);
-        else fail(notWritten(outcome));
+    /// The names are this attempt's alone. So no schema has them, unless the write may have
+    /// happened.
+    private Promise<Boolean> dropUnlessWritten(List<String> created, Promise<Boolean> write) {
+        return write.map(
+                        isWritten -> {
+                            if (!isWritten) created.forEach(store::drop);
+                            return isWritten;
+                        })
+                .recover(
+                        RequestFailure.class,
+                        why -> {
+                            if (why.outcome() instanceof Outcome.Unknown(String reason))
+                                throw StoreErrors.timedOut(
+                                        new StoreOutcome.Timeout(
+                                                Level.QUORUM,
+                                                0,
+                                                1,
+                                                StoreOutcome.Step.SIMPLE,
+                                                reason));
+                            created.forEach(store::drop);
+                            throw why;
+                        });
     }
 
     private static CqlException notWritten(Outcome outcome) {
-        if (outcome instanceof Outcome.Done)
-            return new CqlException(
-                    ErrorKind.OVERLOADED, "other nodes keep changing the schema; retry later");
+
         String reason =
                 outcome instanceof Outcome.Refused refused
                         ? refused.message()
@@ -285,23 +265,19 @@ public final class SchemaWriter {
                 StoreErrors.counts(Level.QUORUM, 1, 0).toBytes());
     }
 
-    private void awaitAgreement(long version, Runnable then) {
-        var waiter = new Waiter(version, then);
+    private Promise<Written> awaitAgreement(Written written) {
+        var waiter = new Waiter(new Promise<>(), written);
         waiters.add(waiter);
+        waiter.agreed.always(() -> waiters.remove(waiter));
         wakeWaiters();
-        node.loop()
-                .schedule(
-                        AGREEMENT_WAIT,
-                        () -> {
-                            if (waiters.remove(waiter)) then.run();
-                        });
+        node.loop().schedule(AGREEMENT_WAIT, () -> waiter.agreed.complete(written));
+        return waiter.agreed;
     }
 
     private void wakeWaiters() {
-        for (Waiter waiter : List.copyOf(waiters)) {
-            if (isAnnounced(waiter.version, ClusterNode::isAlive) && waiters.remove(waiter))
-                waiter.then.run();
-        }
+        for (Waiter waiter : List.copyOf(waiters))
+            if (isAnnounced(waiter.written.version, ClusterNode::isAlive))
+                waiter.agreed.complete(waiter.written);
     }
 
     /// Whether all the chosen nodes that serve CQL write by this version or a later one.
@@ -315,23 +291,5 @@ public final class SchemaWriter {
     Stream<ClusterNode> gateways() {
         return node.view().nodes().stream()
                 .filter(each -> each.address(GatewayKind.CQL).isPresent());
-    }
-
-    private void guarded(Runnable step) {
-        try {
-            step.run();
-        } catch (RuntimeException e) {
-            fail(e);
-        }
-    }
-
-    private void fail(RuntimeException error) {
-        finish().failed.accept(error);
-    }
-
-    private Job finish() {
-        Job job = jobs.removeFirst();
-        if (!jobs.isEmpty()) attempt(1);
-        return job;
     }
 }

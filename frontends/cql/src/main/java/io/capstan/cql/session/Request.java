@@ -4,6 +4,7 @@ import static io.capstan.cql.error.CqlException.check;
 import static io.capstan.cql.error.CqlException.invalid;
 import static java.util.Objects.requireNonNull;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
@@ -26,7 +27,6 @@ import io.capstan.cql.statement.Response;
 import io.capstan.cql.statement.SelectPlan;
 import io.capstan.cql.store.Level;
 import io.capstan.cql.store.RowStore;
-import io.capstan.cql.store.StoreOutcome;
 import io.capstan.cql.syntax.Definition;
 import io.capstan.cql.syntax.QualifiedName;
 import io.capstan.cql.syntax.Statement;
@@ -175,10 +175,9 @@ final class Request implements Execution {
         operation = "truncate";
         requireModifiable(table.keyspace());
         require(Plan.grant(Privilege.WRITE, table.keyspace(), table.name()));
-        shared.writer.truncate(
-                new QualifiedName(table.keyspace(), table.name()),
-                () -> answer(Response.NOTHING),
-                this::fail);
+        shared.writer
+                .truncate(new QualifiedName(table.keyspace(), table.name()))
+                .whenDone(_ -> answer(Response.NOTHING), this::fail);
     }
 
     private void define(Definition definition) {
@@ -201,17 +200,16 @@ final class Request implements Execution {
                         subject.name()));
         List<String> dataCenters =
                 shared.node.view().nodes().stream().map(Peer::dataCenter).distinct().toList();
-        shared.writer.submit(
-                schema ->
+        shared.writer
+                .submit(schema ->
                         new Definitions(
                                         schema,
                                         dataCenters,
                                         Uuids.random(
                                                 shared.clock.randomLong(),
                                                 shared.clock.randomLong()))
-                                .apply(definition),
-                change -> defined(definition, change),
-                this::fail);
+                                .apply(definition))
+                .whenDone(change -> defined(definition, change.orElse(null)), this::fail);
     }
 
     private void defined(Definition definition, @Nullable SchemaChange change) {
@@ -223,7 +221,7 @@ final class Request implements Execution {
                 };
         if (definition instanceof Definition.AlterKeyspace alter
                 && alter.properties().containsKey("replication"))
-            shared.replicas.declare(keyspace, then(answer));
+            after(shared.replicas.declare(keyspace), answer);
         else answer.run();
     }
 
@@ -272,7 +270,7 @@ final class Request implements Execution {
 
     @Override
     public void later(Runnable step) {
-        shared.node.loop().execute(() -> then(step).accept(StoreOutcome.DONE));
+        shared.node.loop().execute(() -> after(Promise.done(), step));
     }
 
     @Override

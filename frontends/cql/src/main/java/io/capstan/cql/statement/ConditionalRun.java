@@ -81,14 +81,15 @@ final class ConditionalRun implements RowStore.Decision {
         keptAtStart = execution.environment().keptBytes();
         // Conditions on static columns alone show the first row too.
         List<Slice> slices = needed.isEmpty() ? List.of(Slice.ALL) : List.copyOf(needed.values());
-        execution
-                .store()
-                .compareAndSet(
-                        new RowQuery.Partition(stored, key, slices, false, null),
-                        slices.size(),
-                        this,
-                        commit,
-                        execution.then(this::answer));
+        execution.after(
+                execution
+                        .store()
+                        .compareAndSet(
+                                new RowQuery.Partition(stored, key, slices, false, null),
+                                slices.size(),
+                                this,
+                                commit),
+                this::answer);
     }
 
     private static boolean isAboutRow(Write write) {

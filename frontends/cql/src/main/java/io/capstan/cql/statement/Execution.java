@@ -1,15 +1,15 @@
 package io.capstan.cql.statement;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.cql.schema.Table;
 import io.capstan.cql.store.Level;
 import io.capstan.cql.store.RowQuery;
 import io.capstan.cql.store.RowStore;
 import io.capstan.cql.store.RowVisitor;
-import io.capstan.cql.store.StoreOutcome;
 import io.capstan.cql.term.Scope;
 import io.capstan.cql.term.Values;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a statement: the client's options, what the statement may use, and where its answer
@@ -27,12 +27,7 @@ public interface Execution {
 
     /// Reads rows as [RowStore#read] does.
     interface Reader {
-        void read(
-                RowQuery query,
-                Level level,
-                int expectedRows,
-                RowVisitor visitor,
-                Consumer<StoreOutcome> done);
+        Promise<Nothing> read(RowQuery query, Level level, int expectedRows, RowVisitor visitor);
     }
 
     Options options();
@@ -58,14 +53,12 @@ public interface Execution {
     void fail(RuntimeException error);
 
     /// Runs `next` if the store has done what it was asked to, and fails otherwise.
-    default Consumer<StoreOutcome> then(Runnable next) {
-        return outcome -> {
-            try {
-                StoreErrors.requireDone(outcome);
-                next.run();
-            } catch (RuntimeException e) {
-                fail(e);
-            }
-        };
+    default void after(Promise<Nothing> call, Runnable next) {
+        StoreErrors.translated(call)
+                .map(done -> {
+                    next.run();
+                    return done;
+                })
+                .whenDone(_ -> {}, this::fail);
     }
 }

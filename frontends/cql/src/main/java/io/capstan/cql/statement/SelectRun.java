@@ -156,12 +156,13 @@ final class SelectRun implements RowVisitor {
         Runnable next = () -> read(queries, index + 1);
         // The store may answer at once, and a long IN list must not deepen the stack.
         Runnable then = index + 1 < queries.size() ? () -> execution.later(next) : next;
-        reader.read(
-                queries.get(index),
-                execution.options().level(),
-                exact ? Math.clamp(wanted, 1, ROWS_PER_FETCH) : ROWS_PER_FETCH,
-                this,
-                execution.then(then));
+        execution.after(
+                reader.read(
+                        queries.get(index),
+                        execution.options().level(),
+                        exact ? Math.clamp(wanted, 1, ROWS_PER_FETCH) : ROWS_PER_FETCH,
+                        this),
+                then);
     }
 
     private boolean isGrouped() {

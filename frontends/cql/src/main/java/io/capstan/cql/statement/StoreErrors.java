@@ -2,10 +2,13 @@ package io.capstan.cql.statement;
 
 import static io.capstan.cql.error.CqlException.invalid;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.store.Level;
+import io.capstan.cql.store.StoreFailure;
 import io.capstan.cql.store.StoreOutcome;
 import java.util.List;
 
@@ -19,6 +22,16 @@ public final class StoreErrors {
                 .int16(List.of(Level.values()).indexOf(level))
                 .int32(first)
                 .int32(second);
+    }
+
+    /// The call, which now fails with a [CqlException].
+    public static Promise<Nothing> translated(Promise<Nothing> call) {
+        return call.recover(
+                StoreFailure.class,
+                failure -> {
+                    requireDone(failure.outcome());
+                    throw failure;
+                });
     }
 
     public static void requireDone(StoreOutcome outcome) {

@@ -81,13 +81,11 @@ final class WriteRun {
         all.removeIf(PartitionUpdate::isEmpty);
         if (all.isEmpty()) execution.answer(Response.NOTHING);
         else
-            execution
-                    .store()
-                    .write(
-                            all,
-                            logged && all.size() > 1,
-                            execution.options().level(),
-                            execution.then(() -> execution.answer(Response.NOTHING)));
+            execution.after(
+                    execution
+                            .store()
+                            .write(all, logged && all.size() > 1, execution.options().level()),
+                    () -> execution.answer(Response.NOTHING));
     }
 
     private void readFirst(int writeIndex, int keyIndex) {
@@ -116,19 +114,20 @@ final class WriteRun {
                         write.plan.where.namesRows() ? write.slices : List.of(),
                         false,
                         null);
-        execution
-                .store()
-                .read(
-                        query,
-                        execution.options().level(),
-                        write.slices.size() + 1,
-                        collector,
-                        execution.then(() -> {
-                            if (failure != null) throw failure;
-                            budget.keep(keptBefore - budget.keptBytes());
-                            add(write, key, rows::get);
-                            execution.later(() -> continueAt(writeIndex, keyIndex + 1));
-                        }));
+        execution.after(
+                execution
+                        .store()
+                        .read(
+                                query,
+                                execution.options().level(),
+                                write.slices.size() + 1,
+                                collector),
+                () -> {
+                    if (failure != null) throw failure;
+                    budget.keep(keptBefore - budget.keptBytes());
+                    add(write, key, rows::get);
+                    execution.later(() -> continueAt(writeIndex, keyIndex + 1));
+                });
     }
 
     private void add(Write write, Bytes key, Function<Bytes, @Nullable RowValues> present) {

@@ -1,5 +1,7 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -12,8 +14,6 @@ import io.capstan.serving.cluster.GatewayLoop;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /// Makes writes to several partitions all take effect, or none: stores them first, then writes
 /// them, then deletes the record. [Replay] completes the records that remain.
@@ -23,98 +23,70 @@ record BatchLog(TableRequests requests) {
     static final String TABLE = "cql-batches";
     static final DeclaredReplicas REPLICATION = DeclaredReplicas.of(3);
 
+    /// Where a batch is stored.
+    private record Entry(TableEntry log, Bytes key) {}
+
     /// A timeout names `step`. Drivers repeat a batch after `BATCH_LOG`, so only one that the
     /// client has asked to log may say that.
-    void write(
-            List<RowWrite> writes,
-            Level level,
-            StoreOutcome.Step step,
-            Consumer<StoreOutcome> done) {
+    Promise<Nothing> write(List<RowWrite> writes, Level level, StoreOutcome.Step step) {
         var writer = new RowWriter(requests);
-        BiConsumer<TableEntry, Bytes> apply =
-                (log, key) ->
-                        writer.write(
-                                writer.promised(writes),
-                                level,
-                                step,
-                                written -> {
-                                    if (written instanceof StoreOutcome.Done) delete(log, key);
-                                    done.accept(
-                                            written instanceof StoreOutcome.Done
-                                                    ? written
-                                                    : RowWriter.uncertain(written, level, step));
-                                });
-        withRecord(
-                writes,
-                record ->
-                        writer.askForRoom(
-                                writes, level, () -> store(record, level, step, apply, done), done),
-                done);
+        return recordOf(writes)
+                .then(record ->
+                        writer.askForRoom(writes, level).then(_ -> store(record, level, step)))
+                .then(entry -> {
+                    Promise<Nothing> written = writer.write(writer.promised(writes), level, step);
+                    written.whenDone(_ -> delete(entry.log, entry.key), _ -> {});
+                    return StoreFailure.restated(
+                            written, failure -> RowWriter.uncertain(failure, level, step));
+                });
     }
 
     /// Leaves the writes to [Replay]. No replica can be asked for room.
-    void postpone(List<RowWrite> writes, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
-        withRecord(
-                writes,
-                record ->
-                        store(
-                                record,
-                                Level.ANY,
-                                step,
-                                (_, _) -> done.accept(StoreOutcome.DONE),
-                                done),
-                done);
+    Promise<Nothing> postpone(List<RowWrite> writes, StoreOutcome.Step step) {
+        return recordOf(writes)
+                .then(record -> store(record, Level.ANY, step))
+                .map(_ -> Nothing.NOTHING);
     }
 
-    private void withRecord(
-            List<RowWrite> writes, Consumer<Bytes> then, Consumer<StoreOutcome> failed) {
+    private Promise<Bytes> recordOf(List<RowWrite> writes) {
         Bytes record = new RowWrite.Stored(requests.node().loop().wallMillis(), writes).encode();
         if (record.length() > requests.maxRecordBytes())
-            failed.accept(new StoreOutcome.Invalid("Batch too large"));
-        else then.accept(record);
+            return StoreFailure.of(new StoreOutcome.Invalid("Batch too large"));
+        return Promise.of(record);
     }
 
-    private void store(
-            Bytes record,
-            Level level,
-            StoreOutcome.Step step,
-            BiConsumer<TableEntry, Bytes> stored,
-            Consumer<StoreOutcome> failed) {
+    private Promise<Entry> store(Bytes record, Level level, StoreOutcome.Step step) {
         StoreOutcome.Step named =
                 step == StoreOutcome.Step.BATCH ? StoreOutcome.Step.BATCH_LOG : step;
-        withLog(
-                log -> {
-                    Bytes key = newKey(log);
-                    Level copies =
-                            requests.replicas().alive(log, key, Level.ONE).size() > 1
-                                    ? Level.TWO
-                                    : Level.ONE;
+        return log().then(log -> {
+            Bytes key = newKey(log);
+            Level copies =
+                    requests.replicas().alive(log, key, Level.ONE).size() > 1
+                            ? Level.TWO
+                            : Level.ONE;
+            var stored =
                     requests.submit(
                             log,
                             key,
                             Requests.put(key, record),
                             copies,
-                            StoreOutcome.Step.BATCH_LOG,
-                            _ -> stored.accept(log, key),
-                            failure ->
-                                    failed.accept(
-                                            failure instanceof StoreOutcome.Timeout
-                                                    ? RowWriter.uncertain(failure, level, named)
-                                                    : failure));
-                },
-                failed);
+                            StoreOutcome.Step.BATCH_LOG);
+            return StoreFailure.restated(
+                    stored.map(_ -> new Entry(log, key)),
+                    failure ->
+                            failure instanceof StoreOutcome.Timeout
+                                    ? RowWriter.uncertain(failure, level, named)
+                                    : failure);
+        });
     }
 
-    void withLog(Consumer<TableEntry> ready, Consumer<StoreOutcome> failed) {
+    Promise<TableEntry> log() {
         Optional<TableEntry> known = requests.node().view().table(TABLE);
-        if (known.isPresent()) {
-            ready.accept(known.get());
-            return;
-        }
+        if (known.isPresent()) return Promise.of(known.get());
         CellTables tables = new CellTables(requests);
         SortedMap<String, String> options = tables.spread(REPLICATION);
         options.put("conflict", "lww");
-        tables.ensure(TABLE, options, ready, failed);
+        return tables.ensure(TABLE, options);
     }
 
     /// A key in a shard with as many live replicas as possible, if it can be with one on this node.
@@ -149,6 +121,6 @@ record BatchLog(TableRequests requests) {
     }
 
     private void change(TableEntry log, Bytes key, Operation change) {
-        requests.submit(log, key, change, Level.ONE, StoreOutcome.Step.BATCH_LOG, _ -> {}, _ -> {});
+        requests.submit(log, key, change, Level.ONE, StoreOutcome.Step.BATCH_LOG);
     }
 }

@@ -1,5 +1,8 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
+import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
@@ -18,12 +21,10 @@ import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.serving.cluster.ClusterView;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -46,35 +47,28 @@ record CellTables(TableRequests requests) {
         return requests.node().view();
     }
 
-    void create(String name, DeclaredReplicas replication, Consumer<StoreOutcome> done) {
+    Promise<Nothing> create(String name, DeclaredReplicas replication) {
         SortedMap<String, String> options = spread(replication);
         options.put("conflict", "cells");
-        ensure(name, options, _ -> done.accept(StoreOutcome.DONE), done);
+        return ensure(name, options).map(_ -> Nothing.NOTHING);
     }
 
     /// The registers are made for the first conditional write, with the replicas of the table.
-    void withRegisters(
-            TableEntry table, Consumer<TableEntry> ready, Consumer<StoreOutcome> failed) {
+    Promise<TableEntry> registers(TableEntry table) {
         String name = registersOf(table.name());
         Optional<TableEntry> known = view().table(name);
-        if (known.isPresent()) {
-            ready.accept(known.get());
-            return;
-        }
+        if (known.isPresent()) return Promise.of(known.get());
         SortedMap<String, String> options = spread(declared(table));
         options.put("conflict", "lww");
         options.put("conditional", "on");
-        ensure(name, options, ready, failed);
+        return ensure(name, options);
     }
 
-    void ensure(
-            String name,
-            SortedMap<String, String> options,
-            Consumer<TableEntry> ready,
-            Consumer<StoreOutcome> failed) {
-        requests.node()
+    Promise<TableEntry> ensure(String name, SortedMap<String, String> options) {
+        return requests.node()
                 .cluster()
-                .ensureTable(name, options, ready, outcome -> failed.accept(failure(outcome)));
+                .ensureTable(name, options)
+                .recover(RequestFailure.class, why -> StoreFailure.of(failure(why.outcome())));
     }
 
     /// A table of an earlier cluster version has no declaration; its first shard stands in.
@@ -125,30 +119,18 @@ record CellTables(TableRequests requests) {
     }
 
     /// Declares the replicas of the table and of its registers.
-    void alter(String name, DeclaredReplicas declared, Consumer<StoreOutcome> done) {
-        requests.withTable(
-                name,
-                table ->
-                        administer(
-                                Stream.concat(
-                                                Stream.of(table),
-                                                view().table(registersOf(name)).stream())
-                                        .flatMap(each ->
-                                                (view().allows(Feature.DECLARED_REPLICAS)
-                                                                ? List.of(
-                                                                        place(
-                                                                                each,
-                                                                                DeclaredReplicas
-                                                                                        .OPTION,
-                                                                                declared
-                                                                                        .optionValue()))
-                                                                : stepsWithoutDeclaration(
-                                                                        each, spread(declared)))
-                                                        .stream())
-                                        .toList()
-                                        .iterator(),
-                                done),
-                done);
+    Promise<Nothing> alter(String name, DeclaredReplicas declared) {
+        return requests.table(name)
+                .map(table ->
+                        Stream.concat(Stream.of(table), view().table(registersOf(name)).stream()))
+                .then(tables -> Promise.forEach(tables.toList(), each -> alter(each, declared)));
+    }
+
+    private Promise<Nothing> alter(TableEntry table, DeclaredReplicas declared) {
+        return administer(
+                view().allows(Feature.DECLARED_REPLICAS)
+                        ? List.of(place(table, DeclaredReplicas.OPTION, declared.optionValue()))
+                        : stepsWithoutDeclaration(table, spread(declared)));
     }
 
     /// Until an upgrade is finished, a table is fitted to the nodes of this moment. Fewer replicas
@@ -181,7 +163,7 @@ record CellTables(TableRequests requests) {
 
     /// Gives the batch log and the registers the declarations that they lack: after an upgrade or a
     /// restore, or because their table got another.
-    void declareOwnTables(Runnable then) {
+    Promise<Nothing> declareOwnTables() {
         List<AdminOperation.ClusterAdminOperation> steps = new ArrayList<>();
         if (view().allows(Feature.DECLARED_REPLICAS))
             view().table(BatchLog.TABLE)
@@ -211,10 +193,10 @@ record CellTables(TableRequests requests) {
                                 DeclaredReplicas.OPTION,
                                 declared.get().optionValue()));
         }
-        administer(steps.iterator(), _ -> then.run());
+        return administer(steps);
     }
 
-    void drop(String name, Consumer<StoreOutcome> done) {
+    Promise<Nothing> drop(String name) {
         List<AdminOperation.ClusterAdminOperation> steps =
                 new ArrayList<>(List.of(new AdminOperation.DropTable(name)));
         view().table(registersOf(name))
@@ -222,26 +204,24 @@ record CellTables(TableRequests requests) {
                         steps.add(
                                 new AdminOperation.DropTableWithId(
                                         registers.id(), registers.name())));
-        administer(steps.iterator(), done);
+        return administer(steps);
     }
 
-    private void administer(
-            Iterator<AdminOperation.ClusterAdminOperation> steps, Consumer<StoreOutcome> done) {
-        if (!steps.hasNext()) {
-            done.accept(StoreOutcome.DONE);
-            return;
-        }
-        requests.node()
+    private Promise<Nothing> administer(List<AdminOperation.ClusterAdminOperation> steps) {
+        return Promise.forEach(steps, this::administer);
+    }
+
+    private Promise<Nothing> administer(AdminOperation.ClusterAdminOperation step) {
+        return requests.node()
                 .cluster()
-                .administer(
-                        steps.next(),
-                        outcome -> {
-                            boolean isGone =
-                                    outcome instanceof Outcome.Refused refused
-                                            && refused.code() == ErrorCode.UNKNOWN_TABLE;
-                            if (outcome instanceof Outcome.Done || isGone) administer(steps, done);
-                            else done.accept(failure(outcome));
-                        });
+                .administer(step)
+                .map(_ -> Nothing.NOTHING)
+                .recover(
+                        RequestFailure.class,
+                        why ->
+                                why.is(ErrorCode.UNKNOWN_TABLE)
+                                        ? Promise.done()
+                                        : StoreFailure.of(failure(why.outcome())));
     }
 
     private static StoreOutcome failure(Outcome outcome) {

@@ -1,5 +1,7 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.request.RequestLimits;
@@ -8,7 +10,6 @@ import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.session.User;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /// The [RowStore] of one gateway, on the tables of its cluster.
 public final class ClusterRowStore implements RowStore {
@@ -55,27 +56,24 @@ public final class ClusterRowStore implements RowStore {
 
     /// The batch log is made now, so that it is there when the cluster is cut in two.
     @Override
-    public void create(String table, DeclaredReplicas replication, Consumer<StoreOutcome> done) {
-        new BatchLog(requests)
-                .withLog(_ -> new CellTables(requests).create(table, replication, done), done);
+    public Promise<Nothing> create(String table, DeclaredReplicas replication) {
+        return new BatchLog(requests)
+                .log()
+                .then(_ -> new CellTables(requests).create(table, replication));
     }
 
     @Override
-    public void alter(String table, DeclaredReplicas replication, Consumer<StoreOutcome> done) {
-        new CellTables(requests).alter(table, replication, done);
+    public Promise<Nothing> alter(String table, DeclaredReplicas replication) {
+        return new CellTables(requests).alter(table, replication);
     }
 
     @Override
-    public void drop(String table, Consumer<StoreOutcome> done) {
-        new CellTables(requests).drop(table, done);
+    public Promise<Nothing> drop(String table) {
+        return new CellTables(requests).drop(table);
     }
 
     @Override
-    public void write(
-            List<PartitionUpdate> updates,
-            boolean logged,
-            Level level,
-            Consumer<StoreOutcome> done) {
+    public Promise<Nothing> write(List<PartitionUpdate> updates, boolean logged, Level level) {
         List<RowWrite> writes = RowWrite.of(updates);
         RowWriter writer = new RowWriter(requests);
         int parts = 0;
@@ -93,55 +91,40 @@ public final class ClusterRowStore implements RowStore {
                         ? StoreOutcome.Step.SIMPLE
                         : logged ? StoreOutcome.Step.BATCH : StoreOutcome.Step.UNLOGGED_BATCH;
         if (refusal instanceof StoreOutcome.Unavailable && level == Level.ANY && !counts)
-            new BatchLog(requests).postpone(writes, step, done);
-        else if (refusal != null) done.accept(refusal);
-        else if (needsLog) new BatchLog(requests).write(writes, level, step, done);
-        else writer.write(writes, level, counts ? StoreOutcome.Step.COUNTER : step, done);
+            return new BatchLog(requests).postpone(writes, step);
+        if (refusal != null) return StoreFailure.of(refusal);
+        if (needsLog) return new BatchLog(requests).write(writes, level, step);
+        return writer.write(writes, level, counts ? StoreOutcome.Step.COUNTER : step);
     }
 
     @Override
-    public void read(
-            RowQuery query,
-            Level level,
-            int expectedRows,
-            RowVisitor visitor,
-            Consumer<StoreOutcome> done) {
+    public Promise<Nothing> read(
+            RowQuery query, Level level, int expectedRows, RowVisitor visitor) {
         if (level.isSerial()) {
             if (query instanceof RowQuery.Partition partition)
-                readSerially(
-                        partition,
-                        level,
-                        Math.clamp(expectedRows, 1, MAX_SERIAL_ROWS),
-                        visitor,
-                        done);
-            else
-                done.accept(
-                        new StoreOutcome.Invalid(
-                                "SERIAL/LOCAL_SERIAL consistency may only be requested for one partition at a time"));
-            return;
+                return readSerially(
+                        partition, level, Math.clamp(expectedRows, 1, MAX_SERIAL_ROWS), visitor);
+            return StoreFailure.of(
+                    new StoreOutcome.Invalid(
+                            "SERIAL/LOCAL_SERIAL consistency may only be requested for one partition at a time"));
         }
         RowAssembler rows =
                 new RowAssembler(query.table().clustered(), requests.nowSeconds(), visitor);
-        switch (query) {
-            case RowQuery.Tokens tokens when tokens.first() > tokens.last() ->
-                    done.accept(StoreOutcome.DONE);
+        return switch (query) {
+            case RowQuery.Tokens tokens when tokens.first() > tokens.last() -> Promise.done();
             case RowQuery.Indexed indexed when indexed.range().first() > indexed.range().last() ->
-                    done.accept(StoreOutcome.DONE);
+                    Promise.done();
             case RowQuery.Partition partition ->
-                    new PartitionRead(requests, partition, level, expectedRows, rows, done).start();
+                    new PartitionRead(requests, partition, level, expectedRows, rows).start();
             case RowQuery.Tokens tokens ->
-                    new TokenRead(requests, tokens, level, expectedRows, rows, done).start();
+                    new TokenRead(requests, tokens, level, expectedRows, rows).start();
             case RowQuery.Indexed indexed ->
-                    new IndexRead(requests, indexed, level, expectedRows, rows, done).start();
-        }
+                    new IndexRead(requests, indexed, level, expectedRows, rows).start();
+        };
     }
 
-    private void readSerially(
-            RowQuery.Partition query,
-            Level level,
-            int maxRows,
-            RowVisitor visitor,
-            Consumer<StoreOutcome> done) {
+    private Promise<Nothing> readSerially(
+            RowQuery.Partition query, Level level, int maxRows, RowVisitor visitor) {
         List<LiveRow> found = new ArrayList<>();
         SerialOperation.Decider keep =
                 (statics, rows, _) -> {
@@ -150,36 +133,26 @@ public final class ClusterRowStore implements RowStore {
                     found.addAll(rows);
                     return List.of();
                 };
-        runSerially(
-                query,
-                maxRows,
-                keep,
-                new SerialOperation.Levels(level, Level.QUORUM, StoreOutcome.Step.READ),
-                outcome -> {
+        var levels = new SerialOperation.Levels(level, Level.QUORUM, StoreOutcome.Step.READ);
+        return runSerially(query, maxRows, keep, levels)
+                .then(_ -> {
                     boolean wantsMore =
-                            outcome instanceof StoreOutcome.Done
-                                    && show(
-                                            query,
-                                            found.getFirst(),
-                                            found.subList(1, found.size()),
-                                            visitor);
+                            show(query, found.getFirst(), found.subList(1, found.size()), visitor);
                     boolean wasCut =
                             found.size() > maxRows
                                     || found.stream().skip(1).mapToLong(LiveRow::bytes).sum()
                                             >= SerialOperation.MAX_READ_BYTES;
-                    if (wantsMore && wasCut && query.table().clustered())
-                        readSerially(
-                                new RowQuery.Partition(
-                                        query.table(),
-                                        query.partitionKey(),
-                                        query.slices(),
-                                        query.reversed(),
-                                        found.getLast().clustering()),
-                                level,
-                                MAX_SERIAL_ROWS,
-                                visitor,
-                                done);
-                    else done.accept(outcome);
+                    if (!wantsMore || !wasCut || !query.table().clustered()) return Promise.done();
+                    return readSerially(
+                            new RowQuery.Partition(
+                                    query.table(),
+                                    query.partitionKey(),
+                                    query.slices(),
+                                    query.reversed(),
+                                    found.getLast().clustering()),
+                            level,
+                            MAX_SERIAL_ROWS,
+                            visitor);
                 });
     }
 
@@ -194,60 +167,40 @@ public final class ClusterRowStore implements RowStore {
     }
 
     @Override
-    public void compareAndSet(
-            RowQuery.Partition query,
-            int maxRows,
-            Decision decision,
-            Level commit,
-            Consumer<StoreOutcome> done) {
+    public Promise<Nothing> compareAndSet(
+            RowQuery.Partition query, int maxRows, Decision decision, Level commit) {
         SerialOperation.Decider decider =
                 (statics, rows, timestamp) -> {
                     PartitionUpdate update = decision.decide(statics, rows, timestamp);
                     return update == null ? List.of() : RowWrite.of(List.of(update));
                 };
-        runSerially(
+        return runSerially(
                 query,
                 maxRows,
                 decider,
-                new SerialOperation.Levels(Level.SERIAL, commit, StoreOutcome.Step.CAS),
-                done);
+                new SerialOperation.Levels(Level.SERIAL, commit, StoreOutcome.Step.CAS));
     }
 
-    private void runSerially(
+    private Promise<Nothing> runSerially(
             RowQuery.Partition query,
             int maxRows,
             SerialOperation.Decider decider,
-            SerialOperation.Levels levels,
-            Consumer<StoreOutcome> done) {
-        requests.withTable(
-                query.table().name(),
-                table -> {
+            SerialOperation.Levels levels) {
+        Bytes head = RowWrite.headOf(query.partitionKey());
+        return requests.table(query.table().name())
+                .then(table -> {
                     StoreOutcome shortage =
-                            requests.replicas()
-                                    .shortage(
-                                            table,
-                                            RowWrite.headOf(query.partitionKey()),
-                                            levels.serial());
-                    if (shortage != null) done.accept(shortage);
-                    else
-                        new CellTables(requests)
-                                .withRegisters(
-                                        table,
-                                        registers ->
-                                                serialQueues.add(
-                                                        new SerialOperation(
-                                                                requests, registers, query, maxRows,
-                                                                decider, levels, done)),
-                                        done);
-                },
-                done);
+                            requests.replicas().shortage(table, head, levels.serial());
+                    if (shortage != null) throw new StoreFailure(shortage);
+                    return new CellTables(requests).registers(table);
+                })
+                .map(registers ->
+                        new SerialOperation(requests, registers, query, maxRows, decider, levels))
+                .then(serialQueues::add);
     }
 
     @Override
-    public void buildIndex(StoredTable table, StoredIndex index, Consumer<StoreOutcome> done) {
-        requests.withTable(
-                table.name(),
-                entry -> new IndexBuild(requests, index, done).continueAfter(entry, Bytes.EMPTY),
-                done);
+    public Promise<Nothing> buildIndex(StoredTable table, StoredIndex index) {
+        return requests.table(table.name()).then(new IndexBuild(requests, index)::run);
     }
 }

@@ -1,5 +1,7 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Query;
@@ -7,38 +9,30 @@ import io.capstan.core.request.Row;
 import io.capstan.kernel.cell.Cells;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /// Gives every row of a table its entries in a new index. It reads all replicas, since one alone
 /// may hold a row that was written before the index.
-record IndexBuild(TableRequests requests, StoredIndex index, Consumer<StoreOutcome> done) {
+record IndexBuild(TableRequests requests, StoredIndex index) {
     private static final int PAGE_ROWS = 512;
 
-    void continueAfter(TableEntry table, Bytes after) {
-        requests.read(
-                table,
-                after,
-                new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, PAGE_ROWS, after),
-                Level.ALL,
-                page -> {
-                    IndexEntries entries = new IndexEntries(List.of(index));
-                    for (Row row : page.rows())
-                        entries.add(
-                                row.key(), Cells.decode(row.value()).live(requests.nowSeconds()));
-                    List<RowWrite> writes = new ArrayList<>();
-                    entries.addWritesTo(writes);
-                    new RowWriter(requests)
-                            .write(
-                                    writes,
-                                    Level.ALL,
-                                    StoreOutcome.Step.SIMPLE,
-                                    written -> {
-                                        if (written instanceof StoreOutcome.Done
-                                                && !page.continuation().isEmpty())
-                                            continueAfter(table, page.continuation());
-                                        else done.accept(written);
-                                    });
-                },
-                done);
+    Promise<Nothing> run(TableEntry table) {
+        Bytes[] after = {Bytes.EMPTY};
+        return Promise.until(() -> {
+            var scan = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, PAGE_ROWS, after[0]);
+            return requests.read(table, after[0], scan, Level.ALL)
+                    .then(page -> {
+                        after[0] = page.continuation();
+                        return writeEntries(page.rows()).map(_ -> after[0].isEmpty());
+                    });
+        });
+    }
+
+    private Promise<Nothing> writeEntries(List<Row> rows) {
+        IndexEntries entries = new IndexEntries(List.of(index));
+        for (Row row : rows)
+            entries.add(row.key(), Cells.decode(row.value()).live(requests.nowSeconds()));
+        List<RowWrite> writes = new ArrayList<>();
+        entries.addWritesTo(writes);
+        return new RowWriter(requests).write(writes, Level.ALL, StoreOutcome.Step.SIMPLE);
     }
 }

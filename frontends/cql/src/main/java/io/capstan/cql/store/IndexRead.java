@@ -1,5 +1,7 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Mutation;
@@ -14,8 +16,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Reads the rows that the entries of one term point to, and shows those that still have the term.
 ///
@@ -55,7 +55,7 @@ final class IndexRead {
     private final RowQuery.Indexed query;
     private final Level level;
     private final RowAssembler rows;
-    private final Consumer<StoreOutcome> done;
+    private final Promise<Nothing> done = new Promise<>();
     private final Bytes termHead;
     private final KeyRange keys;
     private final long nowSeconds;
@@ -67,34 +67,28 @@ final class IndexRead {
     private Bytes expanded = Bytes.EMPTY;
 
     private int limit;
-    private int unread;
+
     private final MemoryAccount memory;
-    private @Nullable StoreOutcome failure;
 
     IndexRead(
             TableRequests requests,
             RowQuery.Indexed query,
             Level level,
             int expectedRows,
-            RowAssembler rows,
-            Consumer<StoreOutcome> done) {
+            RowAssembler rows) {
         this.requests = requests;
         this.query = query;
         this.level = level;
         this.rows = rows;
         memory = requests.node().memory().openAccount();
-        this.done =
-                outcome -> {
-                    memory.close();
-                    done.accept(outcome);
-                };
+        done.always(memory::close);
         termHead = IndexEntries.headOf(query.term());
         keys = query.range().keys();
         nowSeconds = requests.nowSeconds();
         limit = Math.clamp(expectedRows, 1, FIRST_ENTRIES);
     }
 
-    void start() {
+    Promise<Nothing> start() {
         RowQuery.Position after = query.range().after();
         Bytes from = keys.from();
         if (after != null) {
@@ -107,81 +101,74 @@ final class IndexRead {
         }
         if (keys.contains(from)) slices.add(new Slice(from, keys.until()));
         advance();
+        return done;
     }
 
     private void advance() {
         while (!rows.isStopped() && !candidates.isEmpty()) if (!show(candidates.remove())) return;
         memory.release(memory.heldBytes());
         deleteOutdated();
-        if (rows.isStopped() || slices.isEmpty()) done.accept(StoreOutcome.DONE);
+        if (rows.isStopped() || slices.isEmpty()) done.complete(Nothing.NOTHING);
         else
-            requests.withTable(
-                    query.index().name(), index -> fetchEntries(index, slices.remove()), done);
+            requests.table(query.index().name())
+                    .whenDone(index -> fetchEntries(index, slices.remove()), done::fail);
     }
 
     private void fetchEntries(TableEntry index, Slice slice) {
         requests.read(
-                index,
-                termHead,
-                new Query.Slice(termHead, slice.from(), slice.until(), limit, false),
-                level,
-                page -> {
-                    if (!page.continuation().isEmpty()) {
-                        Slice rest =
-                                new Slice(
-                                        CellKeys.clusteringOf(page.continuation()).concat(ZERO),
-                                        slice.until());
-                        if (!rest.isEmpty()) slices.addFirst(rest);
-                    }
-                    limit = Math.min(MAX_ENTRIES, PartitionRead.larger(limit));
-                    for (Row row : page.rows()) {
-                        Candidate candidate =
-                                new Candidate(row, Cells.decode(row.value()).live(nowSeconds));
-                        if (!candidate.entry.isEmpty() && CellKeys.isKey(candidate.key))
-                            candidates.add(candidate);
-                    }
-                    requests.withTable(query.table().name(), this::fetchRows, done);
-                },
-                done);
+                        index,
+                        termHead,
+                        new Query.Slice(termHead, slice.from(), slice.until(), limit, false),
+                        level)
+                .whenDone(
+                        page -> {
+                            if (!page.continuation().isEmpty()) {
+                                Slice rest =
+                                        new Slice(
+                                                CellKeys.clusteringOf(page.continuation())
+                                                        .concat(ZERO),
+                                                slice.until());
+                                if (!rest.isEmpty()) slices.addFirst(rest);
+                            }
+                            limit = Math.min(MAX_ENTRIES, PartitionRead.larger(limit));
+                            for (Row row : page.rows()) {
+                                Candidate candidate =
+                                        new Candidate(
+                                                row, Cells.decode(row.value()).live(nowSeconds));
+                                if (!candidate.entry.isEmpty() && CellKeys.isKey(candidate.key))
+                                    candidates.add(candidate);
+                            }
+                            requests.table(query.table().name())
+                                    .whenDone(this::fetchRows, done::fail);
+                        },
+                        done::fail);
     }
 
     private void fetchRows(TableEntry table) {
-        unread = candidates.size() + 1;
-        for (Candidate each : candidates)
-            fetch(
-                    table,
-                    each,
-                    CellKeys.isHead(each.key)
-                            ? List.of(each.key)
-                            : List.of(CellKeys.headOf(each.key), each.key));
-        rowRead();
+        Promise.all(
+                        candidates,
+                        each ->
+                                fetch(
+                                        table,
+                                        each,
+                                        CellKeys.isHead(each.key)
+                                                ? List.of(each.key)
+                                                : List.of(CellKeys.headOf(each.key), each.key)))
+                .whenDone(_ -> advance(), done::fail);
     }
 
-    private void fetch(TableEntry table, Candidate candidate, List<Bytes> wanted) {
-        requests.read(
-                table,
-                candidate.key,
-                new Query.Get(wanted),
-                level,
-                page -> {
+    private Promise<Nothing> fetch(TableEntry table, Candidate candidate, List<Bytes> wanted) {
+        return requests.read(table, candidate.key, new Query.Get(wanted), level)
+                .then(page -> {
                     long bytes =
                             1 + page.rows().stream().mapToLong(row -> row.value().length()).sum();
                     limit = Math.clamp(PAGE_BYTES / bytes, 1, limit);
-                    if (memory.tryTake(bytes)) candidate.rows.addAll(page.rows());
-                    else failure = TableRequests.NO_MEMORY;
-                    if (page.continuation().isEmpty()) rowRead();
-                    else fetch(table, candidate, List.of(candidate.key));
-                },
-                failed -> {
-                    failure = failed;
-                    rowRead();
+                    if (!memory.tryTake(bytes)) return StoreFailure.of(TableRequests.NO_MEMORY);
+                    candidate.rows.addAll(page.rows());
+                    return page.continuation().isEmpty()
+                            ? Promise.done()
+                            : fetch(table, candidate, List.of(candidate.key));
                 });
-    }
-
-    private void rowRead() {
-        if (--unread > 0) return;
-        if (failure == null) advance();
-        else done.accept(failure);
     }
 
     /// Returns false if it goes on later, after reading a whole partition.
@@ -225,12 +212,9 @@ final class IndexRead {
                                 query.table(), partitionKey, List.of(Slice.ALL), false, resumed),
                         level,
                         limit,
-                        rows,
-                        outcome -> {
-                            if (outcome instanceof StoreOutcome.Done) advance();
-                            else done.accept(outcome);
-                        })
-                .start();
+                        rows)
+                .start()
+                .whenDone(_ -> advance(), done::fail);
     }
 
     private void noteOutdated(Candidate candidate, Cells cells) {
@@ -258,6 +242,8 @@ final class IndexRead {
                 new RowWrite(
                         query.index().name(), RowWrite.Role.INDEX_ENTRIES, List.copyOf(outdated));
         outdated.clear();
-        new RowWriter(requests).write(List.of(write), Level.ONE, StoreOutcome.Step.SIMPLE, _ -> {});
+        new RowWriter(requests)
+                .write(List.of(write), Level.ONE, StoreOutcome.Step.SIMPLE)
+                .whenDone(_ -> {}, StoreFailure.class, _ -> {});
     }
 }

@@ -1,5 +1,7 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Query;
@@ -8,7 +10,6 @@ import io.capstan.kernel.cell.CellKeys;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /// Reads slices of one partition, page by page. Deleted rows count towards the limit of a page, so
 /// it goes on, with larger pages, until the visitor has enough live ones.
@@ -22,7 +23,7 @@ final class PartitionRead {
     private final RowQuery.Partition query;
     private final Level level;
     private final RowAssembler rows;
-    private final Consumer<StoreOutcome> done;
+    private final Promise<Nothing> done = new Promise<>();
     private final Bytes head;
 
     /// What is still to be read, in the order of the read.
@@ -35,18 +36,16 @@ final class PartitionRead {
             RowQuery.Partition query,
             Level level,
             int expectedRows,
-            RowAssembler rows,
-            Consumer<StoreOutcome> done) {
+            RowAssembler rows) {
         this.requests = requests;
         this.query = query;
         this.level = level;
         this.rows = rows;
-        this.done = done;
         head = RowWrite.headOf(query.partitionKey());
         limit = Math.clamp(expectedRows, 1, Query.MAX_ROWS);
     }
 
-    void start() {
+    Promise<Nothing> start() {
         Bytes after = query.after();
         if (query.table().clustered())
             for (Slice slice : query.reversed() ? query.slices().reversed() : query.slices())
@@ -54,12 +53,10 @@ final class PartitionRead {
         boolean isOver = after != null && (!query.table().clustered() || slices.isEmpty());
         if (isOver
                 || query.partitionKey().length() + CellKeys.HEADER_BYTES
-                        > RequestLimits.MAX_KEY_BYTES) {
-            done.accept(StoreOutcome.DONE);
-            return;
-        }
+                        > RequestLimits.MAX_KEY_BYTES) return Promise.done();
         if (after != null) rows.resume(head);
-        requests.withTable(query.table().name(), this::fetch, done);
+        requests.table(query.table().name()).whenDone(this::fetch, done::fail);
+        return done;
     }
 
     /// No row has a key beyond the limit, so a longer bound can be cut.
@@ -105,38 +102,38 @@ final class PartitionRead {
     }
 
     private void fetchRows(TableEntry table, List<Bytes> keys) {
-        requests.read(
-                table,
-                head,
-                new Query.Get(keys),
-                level,
-                page -> {
-                    page.rows().forEach(rows::add);
-                    if (page.continuation().isEmpty() || !rows.wantsRows()) advance(table);
-                    else
-                        fetchRows(
-                                table,
-                                keys.subList(keys.indexOf(page.continuation()), keys.size()));
-                },
-                done);
+        requests.read(table, head, new Query.Get(keys), level)
+                .whenDone(
+                        page -> {
+                            page.rows().forEach(rows::add);
+                            if (page.continuation().isEmpty() || !rows.wantsRows()) advance(table);
+                            else
+                                fetchRows(
+                                        table,
+                                        keys.subList(
+                                                keys.indexOf(page.continuation()), keys.size()));
+                        },
+                        done::fail);
     }
 
     private void fetchRange(TableEntry table, Slice slice) {
         requests.read(
-                table,
-                head,
-                new Query.Slice(head, slice.from(), slice.until(), limit, query.reversed()),
-                level,
-                page -> {
-                    page.rows().forEach(rows::add);
-                    if (!page.continuation().isEmpty()) {
-                        Slice rest = rest(slice, CellKeys.clusteringOf(page.continuation()));
-                        if (!rest.isEmpty()) slices.addFirst(rest);
-                        limit = larger(limit);
-                    }
-                    advance(table);
-                },
-                done);
+                        table,
+                        head,
+                        new Query.Slice(head, slice.from(), slice.until(), limit, query.reversed()),
+                        level)
+                .whenDone(
+                        page -> {
+                            page.rows().forEach(rows::add);
+                            if (!page.continuation().isEmpty()) {
+                                Slice rest =
+                                        rest(slice, CellKeys.clusteringOf(page.continuation()));
+                                if (!rest.isEmpty()) slices.addFirst(rest);
+                                limit = larger(limit);
+                            }
+                            advance(table);
+                        },
+                        done::fail);
     }
 
     static int larger(int limit) {
@@ -149,6 +146,6 @@ final class PartitionRead {
             return;
         }
         rows.endPartition();
-        done.accept(StoreOutcome.DONE);
+        done.complete(Nothing.NOTHING);
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Promise;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -43,15 +44,13 @@ record Register(long timestamp, List<RowWrite> pending, HybridTime version) {
     }
 
     /// Notes that a majority has the pending write, unless the register has changed.
-    void clear(TableRequests requests, TableEntry registers, Bytes key, Runnable then) {
+    Promise<?> clear(TableRequests requests, TableEntry registers, Bytes key) {
         Bytes value = new RowWrite.Stored(timestamp, List.of()).encode();
-        requests.submit(
+        return requests.submit(
                 registers,
                 key,
                 replaceBy(key, value, new Expiry.After(LIFETIME)),
                 Level.SERIAL,
-                StoreOutcome.Step.CAS,
-                _ -> then.run(),
-                _ -> then.run());
+                StoreOutcome.Step.CAS);
     }
 }

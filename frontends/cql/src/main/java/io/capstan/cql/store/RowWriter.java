@@ -1,5 +1,7 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
@@ -12,7 +14,6 @@ import io.capstan.kernel.cell.RowRoom;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends [RowWrite]s: first the entries of indexes, then the rows. So a row that is written has its
@@ -36,19 +37,15 @@ record RowWriter(TableRequests requests) {
         return null;
     }
 
-    void write(
-            List<RowWrite> writes,
-            Level level,
-            StoreOutcome.Step step,
-            Consumer<StoreOutcome> done) {
-        if (writes.size() == 1) send(writes.getFirst(), level, step, done);
-        else writeAll(writes, level, step, false, done);
+    Promise<Nothing> write(List<RowWrite> writes, Level level, StoreOutcome.Step step) {
+        return writes.size() == 1
+                ? send(writes.getFirst(), level, step)
+                : writeAll(writes, level, step, false);
     }
 
     /// Asks whether the rows have room, before a batch or register stores the writes. It writes
     /// nothing.
-    void askForRoom(
-            List<RowWrite> writes, Level level, Runnable granted, Consumer<StoreOutcome> refused) {
+    Promise<Nothing> askForRoom(List<RowWrite> writes, Level level) {
         List<RowWrite> asking =
                 hasPromises()
                         ? writes.stream()
@@ -56,20 +53,13 @@ record RowWriter(TableRequests requests) {
                                 .map(write -> write.withContext(RowRoom.ASKING))
                                 .toList()
                         : List.of();
-        new Parts(
-                        asking,
-                        level,
-                        StoreOutcome.Step.READ,
-                        false,
-                        outcome -> {
-                            if (outcome instanceof StoreOutcome.Done) granted.run();
-                            else if (outcome instanceof StoreOutcome.Timeout silence)
-                                refused.accept(
-                                        new StoreOutcome.Unavailable(
-                                                level, silence.required(), silence.received()));
-                            else refused.accept(outcome);
-                        })
-                .start();
+        return StoreFailure.restated(
+                new Parts(asking, level, StoreOutcome.Step.READ, false).start(),
+                outcome ->
+                        outcome instanceof StoreOutcome.Timeout silence
+                                ? new StoreOutcome.Unavailable(
+                                        level, silence.required(), silence.received())
+                                : outcome);
     }
 
     /// The writes as they are sent once they are stored.
@@ -85,16 +75,12 @@ record RowWriter(TableRequests requests) {
 
     /// Writes what a batch or a register has stored, except to dropped tables. The outcome is
     /// `Invalid` while a row has no room even so.
-    void complete(List<RowWrite> writes, Level level, Consumer<StoreOutcome> done) {
-        writeAll(promised(writes), level, StoreOutcome.Step.SIMPLE, true, done);
+    Promise<Nothing> complete(List<RowWrite> writes, Level level) {
+        return writeAll(promised(writes), level, StoreOutcome.Step.SIMPLE, true);
     }
 
-    private void writeAll(
-            List<RowWrite> writes,
-            Level level,
-            StoreOutcome.Step step,
-            boolean completes,
-            Consumer<StoreOutcome> done) {
+    private Promise<Nothing> writeAll(
+            List<RowWrite> writes, Level level, StoreOutcome.Step step, boolean completes) {
         List<RowWrite> entries =
                 writes.stream()
                         .filter(write -> write.role() == RowWrite.Role.INDEX_ENTRIES)
@@ -103,58 +89,40 @@ record RowWriter(TableRequests requests) {
                 writes.stream()
                         .filter(write -> write.role() != RowWrite.Role.INDEX_ENTRIES)
                         .toList();
-        new Parts(
-                        entries,
-                        level,
-                        step,
-                        completes,
-                        indexed -> {
-                            if (indexed instanceof StoreOutcome.Done)
-                                new Parts(rows, level, step, completes, done).start();
-                            else done.accept(indexed);
-                        })
-                .start();
+        return new Parts(entries, level, step, completes)
+                .start()
+                .then(_ -> new Parts(rows, level, step, completes).start());
     }
 
-    private void send(
-            RowWrite write, Level level, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
-        if (write.role() == RowWrite.Role.INCREMENTS)
-            sendIncrements(write, level, requests.deadlineNanos(), done);
-        else sendOnce(write, level, step, done);
+    private Promise<Nothing> send(RowWrite write, Level level, StoreOutcome.Step step) {
+        return write.role() == RowWrite.Role.INCREMENTS
+                ? sendIncrements(write, level, requests.deadlineNanos())
+                : sendOnce(write, level, step);
     }
 
     /// The replica that they name refuses them while it starts; then they have not counted.
-    private void sendIncrements(
-            RowWrite write, Level level, long untilNanos, Consumer<StoreOutcome> done) {
-        sendOnce(
-                write,
-                level,
-                StoreOutcome.Step.COUNTER,
-                outcome -> {
-                    if (outcome instanceof StoreOutcome.Unavailable
-                            && shortage(List.of(write), level) == null
-                            && !requests.isPast(untilNanos))
-                        requests.after(
-                                INCREMENT_PAUSE,
-                                () -> sendIncrements(write, level, untilNanos, done));
-                    else done.accept(outcome);
-                });
+    private Promise<Nothing> sendIncrements(RowWrite write, Level level, long untilNanos) {
+        return sendOnce(write, level, StoreOutcome.Step.COUNTER)
+                .recover(
+                        StoreFailure.class,
+                        failure -> {
+                            if (!(failure.outcome() instanceof StoreOutcome.Unavailable)
+                                    || shortage(List.of(write), level) != null
+                                    || requests.isPast(untilNanos)) throw failure;
+                            return requests.node()
+                                    .loop()
+                                    .pause(INCREMENT_PAUSE)
+                                    .then(_ -> sendIncrements(write, level, untilNanos));
+                        });
     }
 
-    private void sendOnce(
-            RowWrite write, Level level, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
-        requests.withTable(
-                write.table(),
-                table ->
-                        requests.submit(
-                                table,
-                                write.firstKey(),
-                                Requests.operation(List.of(), puts(table, write, level)),
-                                level,
-                                step,
-                                _ -> done.accept(StoreOutcome.DONE),
-                                done),
-                done);
+    private Promise<Nothing> sendOnce(RowWrite write, Level level, StoreOutcome.Step step) {
+        return requests.table(write.table())
+                .then(table -> {
+                    var command = Requests.operation(List.of(), puts(table, write, level));
+                    return requests.submit(table, write.firstKey(), command, level, step);
+                })
+                .map(_ -> Nothing.NOTHING);
     }
 
     private List<Mutation> puts(TableEntry table, RowWrite write, Level level) {
@@ -195,35 +163,34 @@ record RowWriter(TableRequests requests) {
         private final Level level;
         private final StoreOutcome.Step step;
         private final boolean completes;
-        private final Consumer<StoreOutcome> done;
+        private final Promise<Nothing> done = new Promise<>();
         private int inFlight;
         private boolean mayHaveWritten;
         private @Nullable StoreOutcome failure;
 
-        Parts(
-                List<RowWrite> writes,
-                Level level,
-                StoreOutcome.Step step,
-                boolean completes,
-                Consumer<StoreOutcome> done) {
+        Parts(List<RowWrite> writes, Level level, StoreOutcome.Step step, boolean completes) {
             unsent = writes.iterator();
             this.level = level;
             this.step = step;
             this.completes = completes;
-            this.done = done;
         }
 
         /// It counts itself as in flight, because a failure may be reported at once.
-        void start() {
+        Promise<Nothing> start() {
             inFlight++;
             while (failure == null && inFlight <= MAX_IN_FLIGHT && unsent.hasNext()) {
                 RowWrite write = unsent.next();
                 inFlight++;
-                send(write, level, step, outcome -> ended(write, outcome));
+                StoreFailure.outcomeOf(send(write, level, step))
+                        .whenDone(outcome -> ended(write, outcome), done::fail);
             }
-            if (--inFlight > 0) return;
-            if (failure == null) done.accept(StoreOutcome.DONE);
-            else done.accept(mayHaveWritten ? uncertain(failure, level, step) : failure);
+            if (--inFlight > 0) return done;
+            if (failure == null) done.complete(Nothing.NOTHING);
+            else
+                done.fail(
+                        new StoreFailure(
+                                mayHaveWritten ? uncertain(failure, level, step) : failure));
+            return done;
         }
 
         private void ended(RowWrite write, StoreOutcome outcome) {

@@ -1,5 +1,7 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -10,7 +12,6 @@ import io.capstan.kernel.memory.MemoryAccount;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One conditional write or serial read of a partition. Its [Register], a row with a Paxos of its
@@ -48,10 +49,10 @@ final class SerialOperation {
     private final int maxRows;
     private final Decider decider;
     private final Levels levels;
-    private final Consumer<StoreOutcome> done;
+    final Promise<Nothing> done = new Promise<>();
     private final long deadlineNanos;
     private SerialQueues.Queue queue = new SerialQueues.Queue();
-    private Runnable release = () -> {};
+
     private int attempts;
     private final MemoryAccount memory;
     private @Nullable StoreOutcome tooMuch;
@@ -62,37 +63,31 @@ final class SerialOperation {
             RowQuery.Partition query,
             int maxRows,
             Decider decider,
-            Levels levels,
-            Consumer<StoreOutcome> done) {
+            Levels levels) {
         this.requests = requests;
         this.registers = registers;
         this.query = query;
         this.maxRows = maxRows;
         this.decider = decider;
         this.levels = levels;
-        this.done = done;
         memory = requests.node().memory().openAccount();
         key = RowWrite.headOf(query.partitionKey());
         deadlineNanos = requests.deadlineNanos();
+        done.always(memory::close);
     }
 
     /// An operation that `followsAtOnce` on another guesses that the register is still the same.
-    void start(SerialQueues.Queue itsQueue, boolean followsAtOnce, Runnable itsRelease) {
+    void start(SerialQueues.Queue itsQueue, boolean followsAtOnce) {
         queue = itsQueue;
-        release = itsRelease;
+
         if (requests.isPast(deadlineNanos)) giveUp();
         else if (followsAtOnce && !queue.completed.equals(Register.NONE)) readRows(queue.completed);
-        else readRegister(this::completePending);
+        else readRegister().whenDone(this::completePending, this::fail);
     }
 
-    private void readRegister(Consumer<Register> then) {
-        requests.read(
-                registers,
-                key,
-                Requests.get(key),
-                levels.serial,
-                found -> then.accept(Register.of(found.rows())),
-                this::fail);
+    private Promise<Register> readRegister() {
+        return requests.read(registers, key, Requests.get(key), levels.serial)
+                .map(found -> Register.of(found.rows()));
     }
 
     private void completePending(Register register) {
@@ -102,17 +97,13 @@ final class SerialOperation {
             return;
         }
         new RowWriter(requests)
-                .complete(
-                        register.pending(),
-                        Level.QUORUM,
-                        outcome -> {
-                            if (!(outcome instanceof StoreOutcome.Done)) {
-                                fail(outcome);
-                                return;
-                            }
+                .complete(register.pending(), Level.QUORUM)
+                .whenDone(
+                        _ -> {
                             queue.completed = register;
                             readRows(register);
-                        });
+                        },
+                        this::fail);
     }
 
     private void readRows(Register register) {
@@ -130,19 +121,14 @@ final class SerialOperation {
                                     ? RowVisitor.Next.ROW
                                     : RowVisitor.Next.STOP;
                         });
-        new PartitionRead(
-                        requests,
-                        query,
-                        Level.QUORUM,
-                        maxRows,
-                        assembler,
-                        outcome -> {
-                            if (tooMuch != null) finish(tooMuch);
-                            else if (outcome instanceof StoreOutcome.Done)
-                                decide(register, statics[0], rows, assembler.newestTimestamp());
-                            else fail(outcome);
-                        })
-                .start();
+        new PartitionRead(requests, query, Level.QUORUM, maxRows, assembler)
+                .start()
+                .whenDone(
+                        _ -> {
+                            if (tooMuch != null) failWith(tooMuch);
+                            else decide(register, statics[0], rows, assembler.newestTimestamp());
+                        },
+                        this::fail);
     }
 
     private boolean hasRoomAfter(LiveRow row) {
@@ -170,10 +156,14 @@ final class SerialOperation {
     }
 
     private void confirm(Register register) {
-        readRegister(now -> {
-            if (now.timestamp() == register.timestamp()) finish(StoreOutcome.DONE);
-            else beginAnew(now);
-        });
+        readRegister()
+                .whenDone(
+                        now -> {
+                            if (now.timestamp() == register.timestamp())
+                                done.complete(Nothing.NOTHING);
+                            else beginAnew(now);
+                        },
+                        this::fail);
     }
 
     private void propose(Register register, RowWrite.Stored write) {
@@ -184,27 +174,23 @@ final class SerialOperation {
                         : RowWrite.refusal(write.writes());
         if (refusal == null)
             refusal = new RowWriter(requests).shortage(write.writes(), levels.commit);
-        if (refusal != null) finish(refusal);
+        if (refusal != null) failWith(refusal);
         else
             new RowWriter(requests)
-                    .askForRoom(
-                            write.writes(),
-                            Level.QUORUM,
-                            () -> replace(register, write, value),
-                            this::fail);
+                    .askForRoom(write.writes(), Level.QUORUM)
+                    .whenDone(_ -> replace(register, write, value), this::fail);
     }
 
     private void replace(Register register, RowWrite.Stored write, Bytes value) {
         if (requests.isPast(deadlineNanos)) giveUp();
         else
             requests.submit(
-                    registers,
-                    key,
-                    register.replaceBy(key, value, Expiry.NONE),
-                    levels.serial,
-                    StoreOutcome.Step.CAS,
-                    answer -> proposed(register, write, answer),
-                    this::fail);
+                            registers,
+                            key,
+                            register.replaceBy(key, value, Expiry.NONE),
+                            levels.serial,
+                            StoreOutcome.Step.CAS)
+                    .whenDone(answer -> proposed(register, write, answer), this::fail);
     }
 
     private void proposed(Register before, RowWrite.Stored write, Outcome.Done answer) {
@@ -227,18 +213,18 @@ final class SerialOperation {
                             Level.QUORUM;
                 };
         var writer = new RowWriter(requests);
-        writer.write(
-                writer.promised(chosen.pending()),
-                level,
-                StoreOutcome.Step.SIMPLE,
-                outcome -> {
-                    if (outcome instanceof StoreOutcome.Done) queue.completed = chosen;
-                    finish(
-                            outcome instanceof StoreOutcome.Done
-                                    ? outcome
-                                    : RowWriter.uncertain(
-                                            outcome, levels.commit, StoreOutcome.Step.SIMPLE));
-                });
+        StoreFailure.restated(
+                        writer.write(
+                                writer.promised(chosen.pending()), level, StoreOutcome.Step.SIMPLE),
+                        failure ->
+                                RowWriter.uncertain(
+                                        failure, levels.commit, StoreOutcome.Step.SIMPLE))
+                .whenDone(
+                        _ -> {
+                            queue.completed = chosen;
+                            done.complete(Nothing.NOTHING);
+                        },
+                        done::fail);
     }
 
     /// After the first time it pauses at random, or gateways could keep overtaking each other.
@@ -252,12 +238,14 @@ final class SerialOperation {
                     Math.floorMod(
                             requests.node().loop().randomLong(),
                             1L << Math.min(attempts, MAX_PAUSE_DOUBLINGS));
-            requests.after(Duration.ofMillis(millis), () -> readRegister(this::completePending));
+            requests.after(
+                    Duration.ofMillis(millis),
+                    () -> readRegister().whenDone(this::completePending, this::fail));
         }
     }
 
     private void giveUp() {
-        finish(
+        failWith(
                 new StoreOutcome.Timeout(
                         levels.serial,
                         0,
@@ -266,21 +254,16 @@ final class SerialOperation {
                         "too many conditional writes compete for the partition"));
     }
 
-    private void fail(StoreOutcome failure) {
+    private void fail(RuntimeException why) {
+        StoreOutcome failure = why instanceof StoreFailure known ? known.outcome() : null;
         if (failure instanceof StoreOutcome.Timeout)
-            finish(RowWriter.uncertain(failure, levels.serial, levels.step));
+            failWith(RowWriter.uncertain(failure, levels.serial, levels.step));
         else if (failure instanceof StoreOutcome.Unavailable few)
-            finish(new StoreOutcome.Unavailable(levels.serial, few.required(), few.alive()));
-        else finish(failure);
+            failWith(new StoreOutcome.Unavailable(levels.serial, few.required(), few.alive()));
+        else done.fail(why);
     }
 
-    void refuse(StoreOutcome why) {
-        done.accept(why);
-    }
-
-    private void finish(StoreOutcome outcome) {
-        memory.close();
-        release.run();
-        done.accept(outcome);
+    private void failWith(StoreOutcome outcome) {
+        done.fail(new StoreFailure(outcome));
     }
 }

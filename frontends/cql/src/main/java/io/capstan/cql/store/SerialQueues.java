@@ -1,5 +1,7 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import java.time.Duration;
@@ -33,39 +35,33 @@ final class SerialQueues {
         this.requests = requests;
     }
 
-    void add(SerialOperation operation) {
-        if (waiting >= MAX_WAITING) {
-            operation.refuse(
+    Promise<Nothing> add(SerialOperation operation) {
+        if (waiting >= MAX_WAITING)
+            return StoreFailure.of(
                     new StoreOutcome.Overloaded(
                             waiting
                                     + " conditional statements are waiting at this node; retry later"));
-            return;
-        }
         waiting++;
         Bytes name = Bytes.ofLong(operation.registers.id().value()).concat(operation.key);
         Queue queue = queues.computeIfAbsent(name, _ -> new Queue());
         queue.operations.add(operation);
         if (queue.operations.size() == 1) runFirst(name, queue, false);
+        return operation.done;
     }
 
     private void runFirst(Bytes name, Queue queue, boolean followsAtOnce) {
         queue.runs++;
         SerialOperation operation = queue.operations.element();
-        operation.start(
-                queue,
-                followsAtOnce,
-                () ->
-                        requests.node()
-                                .loop()
-                                .execute(() -> {
-                                    waiting--;
-                                    queue.operations.remove();
-                                    if (!queue.operations.isEmpty()) runFirst(name, queue, true);
-                                    else if (queue.completed.pending().isEmpty())
-                                        queues.remove(name);
-                                    else
-                                        clearLater(name, queue, operation.registers, operation.key);
-                                }));
+        operation.done.always(() -> requests.node().loop().execute(() -> ended(name, queue)));
+        operation.start(queue, followsAtOnce);
+    }
+
+    private void ended(Bytes name, Queue queue) {
+        waiting--;
+        SerialOperation operation = queue.operations.remove();
+        if (!queue.operations.isEmpty()) runFirst(name, queue, true);
+        else if (queue.completed.pending().isEmpty()) queues.remove(name);
+        else clearLater(name, queue, operation.registers, operation.key);
     }
 
     private void clearLater(Bytes name, Queue queue, TableEntry registers, Bytes key) {
@@ -75,7 +71,7 @@ final class SerialQueues {
                 () -> {
                     if (queue.runs != runs) return;
                     queues.remove(name);
-                    queue.completed.clear(requests, registers, key, () -> {});
+                    queue.completed.clear(requests, registers, key);
                 });
     }
 }

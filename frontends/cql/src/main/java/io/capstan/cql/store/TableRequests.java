@@ -1,12 +1,13 @@
 package io.capstan.cql.store;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
+import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
@@ -18,7 +19,6 @@ import io.capstan.serving.cluster.Cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// Sends single requests to tables by name, at CQL's levels, and says in CQL's terms why one
 /// failed. A request for which too few replicas are alive is not sent.
@@ -35,33 +35,19 @@ record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas, i
     private static final List<Consistency> LINEARIZABLE = List.of(Consistency.LINEARIZABLE);
 
     /// Finds the table. If this node's catalog lacks it, the cluster is asked whether it exists.
-    void withTable(String name, Consumer<TableEntry> found, Consumer<StoreOutcome> failed) {
+    Promise<TableEntry> table(String name) {
         Optional<TableEntry> known = node.view().table(name);
-        if (known.isPresent()) {
-            found.accept(known.get());
-            return;
-        }
-        cluster.get(
-                TableId.SYSTEM,
-                Consistency.LINEARIZABLE,
-                CatalogKeys.table(name),
-                outcome -> {
-                    if (!(outcome instanceof Outcome.Done done)) failed.accept(unknownHere(name));
-                    else if (rowsOf(done).rows().isEmpty())
-                        failed.accept(new StoreOutcome.TableMissing(name));
-                    else awaitTable(name, deadlineNanos(), found, failed);
-                });
+        if (known.isPresent()) return Promise.of(known.get());
+        return requireExisting(name).then(_ -> awaitTable(name, deadlineNanos()));
     }
 
-    private void awaitTable(
-            String name,
-            long untilNanos,
-            Consumer<TableEntry> found,
-            Consumer<StoreOutcome> failed) {
-        Optional<TableEntry> known = node.view().table(name);
-        if (known.isPresent()) found.accept(known.get());
-        else if (isPast(untilNanos)) failed.accept(unknownHere(name));
-        else after(CATALOG_POLL, () -> awaitTable(name, untilNanos, found, failed));
+    private Promise<TableEntry> awaitTable(String name, long untilNanos) {
+        return Promise.repeat(() -> {
+            Optional<TableEntry> known = node.view().table(name);
+            if (known.isPresent()) return Promise.of(known);
+            if (isPast(untilNanos)) return StoreFailure.of(unknownHere(name));
+            return node.loop().pause(CATALOG_POLL).map(_ -> known);
+        });
     }
 
     private static StoreOutcome unknownHere(String name) {
@@ -70,36 +56,14 @@ record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas, i
     }
 
     /// `key`: one in the first shard that the query reads.
-    void read(
-            TableEntry table,
-            Bytes key,
-            Query query,
-            Level level,
-            Consumer<Result.Rows> found,
-            Consumer<StoreOutcome> failed) {
-        submit(
-                table,
-                key,
-                query,
-                level,
-                StoreOutcome.Step.READ,
-                done -> found.accept(rowsOf(done)),
-                failed);
+    Promise<Result.Rows> read(TableEntry table, Bytes key, Query query, Level level) {
+        return submit(table, key, query, level, StoreOutcome.Step.READ).map(TableRequests::rowsOf);
     }
 
-    void submit(
-            TableEntry table,
-            Bytes key,
-            Operation operation,
-            Level level,
-            StoreOutcome.Step step,
-            Consumer<Outcome.Done> succeeded,
-            Consumer<StoreOutcome> failed) {
+    Promise<Outcome.Done> submit(
+            TableEntry table, Bytes key, Operation operation, Level level, StoreOutcome.Step step) {
         StoreOutcome shortage = replicas.shortage(table, key, level);
-        if (shortage != null) {
-            failed.accept(shortage);
-            return;
-        }
+        if (shortage != null) return StoreFailure.of(shortage);
         ClientRequest request =
                 new ClientRequest(
                         table.id(),
@@ -109,30 +73,27 @@ record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas, i
                         operation,
                         TraceContext.NONE,
                         DEADLINE);
-        cluster.submit(
-                request,
-                outcome -> {
-                    if (outcome instanceof Outcome.Done done) succeeded.accept(done);
-                    else if (outcome instanceof Outcome.Refused refused
-                            && refused.code() == ErrorCode.UNKNOWN_TABLE)
-                        confirmDropped(table.name(), failed);
-                    else failed.accept(failure(table, key, level, step, outcome));
-                });
+        return cluster.submit(request)
+                .recover(
+                        RequestFailure.class,
+                        why ->
+                                why.is(ErrorCode.UNKNOWN_TABLE)
+                                        ? requireExisting(table.name())
+                                                .then(_ ->
+                                                        StoreFailure.of(unknownHere(table.name())))
+                                        : StoreFailure.of(
+                                                failure(table, key, level, step, why.outcome())));
     }
 
     /// A node whose catalog is late also calls a new table unknown. Writes to a missing table are
     /// passed over, so only the cluster may say that it is missing.
-    private void confirmDropped(String name, Consumer<StoreOutcome> failed) {
-        cluster.get(
-                TableId.SYSTEM,
-                Consistency.LINEARIZABLE,
-                CatalogKeys.table(name),
-                outcome ->
-                        failed.accept(
-                                outcome instanceof Outcome.Done done
-                                                && rowsOf(done).rows().isEmpty()
-                                        ? new StoreOutcome.TableMissing(name)
-                                        : unknownHere(name)));
+    private Promise<Nothing> requireExisting(String name) {
+        return cluster.findTable(name)
+                .recover(RequestFailure.class, _ -> StoreFailure.of(unknownHere(name)))
+                .then(found ->
+                        found.isPresent()
+                                ? Promise.done()
+                                : StoreFailure.of(new StoreOutcome.TableMissing(name)));
     }
 
     private StoreOutcome failure(

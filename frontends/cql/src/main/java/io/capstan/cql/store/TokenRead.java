@@ -1,11 +1,12 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.KeyRange;
 import java.util.List;
-import java.util.function.Consumer;
 
 /// Reads the partitions in a range of tokens, page by page.
 final class TokenRead {
@@ -13,7 +14,7 @@ final class TokenRead {
     private final RowQuery.Tokens query;
     private final Level level;
     private final RowAssembler rows;
-    private final Consumer<StoreOutcome> done;
+    private final Promise<Nothing> done = new Promise<>();
     private final KeyRange keys;
     private int limit;
 
@@ -22,18 +23,16 @@ final class TokenRead {
             RowQuery.Tokens query,
             Level level,
             int expectedRows,
-            RowAssembler rows,
-            Consumer<StoreOutcome> done) {
+            RowAssembler rows) {
         this.requests = requests;
         this.query = query;
         this.level = level;
         this.rows = rows;
-        this.done = done;
         keys = query.keys();
         limit = Math.clamp(expectedRows, 1, Query.MAX_ROWS);
     }
 
-    void start() {
+    Promise<Nothing> start() {
         RowQuery.Position after = query.after();
         if (after == null) {
             scanFrom(keys.from());
@@ -42,6 +41,7 @@ final class TokenRead {
             if (after.clustering() == null || !keys.contains(head)) scanFrom(head.prefixEnd());
             else finishPartition(after, head);
         }
+        return done;
     }
 
     /// A scan that began within a partition would not have its head.
@@ -53,23 +53,20 @@ final class TokenRead {
                         List.of(Slice.ALL),
                         false,
                         after.clustering());
-        new PartitionRead(
-                        requests,
-                        rest,
-                        level,
-                        limit,
-                        rows,
-                        outcome -> {
-                            if (outcome instanceof StoreOutcome.Done && !rows.isStopped())
-                                scanFrom(head.prefixEnd());
-                            else done.accept(outcome);
-                        })
-                .start();
+        new PartitionRead(requests, rest, level, limit, rows)
+                .start()
+                .whenDone(
+                        _ -> {
+                            if (rows.isStopped()) done.complete(Nothing.NOTHING);
+                            else scanFrom(head.prefixEnd());
+                        },
+                        done::fail);
     }
 
     private void scanFrom(Bytes from) {
         Bytes first = from.compareTo(keys.from()) < 0 ? keys.from() : from;
-        requests.withTable(query.table().name(), table -> fetch(table, first, Bytes.EMPTY), done);
+        requests.table(query.table().name())
+                .whenDone(table -> fetch(table, first, Bytes.EMPTY), done::fail);
     }
 
     private void fetch(TableEntry table, Bytes from, Bytes after) {
@@ -78,24 +75,27 @@ final class TokenRead {
             return;
         }
         requests.read(
-                table,
-                after.isEmpty() ? from : after,
-                new Query.Scan(from, keys.until(), limit, after),
-                level,
-                page -> {
-                    page.rows().forEach(rows::add);
-                    Bytes last = page.continuation();
-                    boolean skipsPartition = !rows.wantsRows() && last.startsWith(rows.head());
-                    if (!skipsPartition) limit = PartitionRead.larger(limit);
-                    if (rows.isStopped() || last.isEmpty()) finish();
-                    else if (skipsPartition) fetch(table, rows.head().prefixEnd(), Bytes.EMPTY);
-                    else fetch(table, from, last);
-                },
-                done);
+                        table,
+                        after.isEmpty() ? from : after,
+                        new Query.Scan(from, keys.until(), limit, after),
+                        level)
+                .whenDone(
+                        page -> {
+                            page.rows().forEach(rows::add);
+                            Bytes last = page.continuation();
+                            boolean skipsPartition =
+                                    !rows.wantsRows() && last.startsWith(rows.head());
+                            if (!skipsPartition) limit = PartitionRead.larger(limit);
+                            if (rows.isStopped() || last.isEmpty()) finish();
+                            else if (skipsPartition)
+                                fetch(table, rows.head().prefixEnd(), Bytes.EMPTY);
+                            else fetch(table, from, last);
+                        },
+                        done::fail);
     }
 
     private void finish() {
         rows.endPartition();
-        done.accept(StoreOutcome.DONE);
+        done.complete(Nothing.NOTHING);
     }
 }

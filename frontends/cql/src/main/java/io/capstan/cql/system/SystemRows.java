@@ -1,5 +1,7 @@
 package io.capstan.cql.system;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.cql.catalog.SchemaFollower;
 import io.capstan.cql.schema.Column;
@@ -13,7 +15,6 @@ import io.capstan.cql.store.Level;
 import io.capstan.cql.store.LiveRow;
 import io.capstan.cql.store.RowQuery;
 import io.capstan.cql.store.RowVisitor;
-import io.capstan.cql.store.StoreOutcome;
 import io.capstan.cql.type.Numbers;
 import io.capstan.cql.type.Uuids;
 import io.capstan.serving.access.RemoteClient;
@@ -30,7 +31,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,12 +55,8 @@ public final class SystemRows implements Execution.Reader {
     }
 
     @Override
-    public void read(
-            RowQuery query,
-            Level level,
-            int expectedRows,
-            RowVisitor visitor,
-            Consumer<StoreOutcome> done) {
+    public Promise<Nothing> read(
+            RowQuery query, Level level, int expectedRows, RowVisitor visitor) {
         var partitions =
                 new TreeMap<Bytes, NavigableMap<Bytes, LiveRow>>(
                         Comparator.comparingLong(Keys::token)
@@ -74,7 +70,7 @@ public final class SystemRows implements Execution.Reader {
                         .put(live.clustering(), live);
         }
         show(partitions, query instanceof RowQuery.Partition one && one.reversed(), visitor);
-        done.accept(StoreOutcome.DONE);
+        return Promise.done();
     }
 
     private static void show(

@@ -2,10 +2,10 @@ package io.capstan.cql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.client.RequestFailure;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.policy.PolicyOptions;
-import io.capstan.core.request.Outcome;
 import io.capstan.serving.GatewayNode;
 import io.capstan.sim.gateway.GatewayCluster;
 import java.time.Duration;
@@ -76,11 +76,10 @@ class KeyspaceReplicasTest {
     void aTableWithoutADeclarationIsCorrectedFromItsKeyspace() {
         client.run("CREATE" + WITH + "'eu': 2, 'us': 1}", "CREATE TABLE k.t (p int PRIMARY KEY)");
         TableEntry table = node.view().tables("cql.k.").getFirst();
-        cluster.<Outcome>await(then -> node.cluster().dropTable(table, then));
+        cluster.await(RequestFailure.outcomeOf(node.cluster().dropTable(table)));
         Map<String, String> options = PolicyOptions.toOptions(table.policy());
         options.put("replicas", "1");
-        cluster.<TableEntry>await(
-                then -> node.cluster().ensureTable(table.name(), options, then, _ -> {}));
+        cluster.await(node.cluster().ensureTable(table.name(), options));
         awaitRegions("cql.k.", "eu eu us");
     }
 }

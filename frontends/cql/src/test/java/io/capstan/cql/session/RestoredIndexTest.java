@@ -2,12 +2,12 @@ package io.capstan.cql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.serving.GatewayNode;
 import io.capstan.sim.gateway.GatewayCluster;
@@ -22,8 +22,7 @@ class RestoredIndexTest {
 
     private void mark(Mutation change) {
         TableId schema = node.view().table(RestoreMark.TABLE).orElseThrow().id();
-        cluster.<Outcome>await(
-                then -> node.cluster().write(schema, List.of(), List.of(change), then));
+        cluster.await(node.cluster().write(schema, List.of(), List.of(change)));
         cluster.runFor(Duration.ofSeconds(5));
     }
 
@@ -35,14 +34,9 @@ class RestoredIndexTest {
                 "INSERT INTO k.t (p, v) VALUES (1, 7)");
         cluster.runFor(Duration.ofSeconds(3));
         TableEntry index = node.view().tables("cql.k.t.i").getFirst();
-        cluster.<Outcome>await(then -> node.cluster().dropTable(index, then));
-        cluster.<TableEntry>await(then ->
-                node.cluster()
-                        .ensureTable(
-                                index.name(),
-                                PolicyOptions.toOptions(index.policy()),
-                                then,
-                                _ -> {}));
+        cluster.await(RequestFailure.outcomeOf(node.cluster().dropTable(index)));
+        cluster.await(
+                node.cluster().ensureTable(index.name(), PolicyOptions.toOptions(index.policy())));
         assertThat(client.select("p FROM k.t WHERE v = 7")).isEmpty();
 
         return index;

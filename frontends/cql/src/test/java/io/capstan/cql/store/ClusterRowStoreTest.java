@@ -6,12 +6,11 @@ import static io.capstan.cql.store.Stores.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.CellKeys;
@@ -179,14 +178,13 @@ class ClusterRowStoreTest {
         for (int wanted = 0; lines.size() == wanted; wanted += 3)
             assertEquals(
                     StoreOutcome.DONE,
-                    stores.await(done ->
+                    stores.await(
                             stores.at(1)
                                     .read(
                                             query.apply(places.isEmpty() ? null : places.getLast()),
                                             Level.QUORUM,
                                             1,
-                                            visitor,
-                                            done)));
+                                            visitor)));
         return lines;
     }
 
@@ -196,9 +194,7 @@ class ClusterRowStoreTest {
         stores.write(
                 1, Level.ONE, set(table, "p", "a", 1, "x", 1), set(table, "q", "a", 1, "y", 1));
         stores.create(INDEX.name(), true);
-        assertEquals(
-                StoreOutcome.DONE,
-                stores.await(done -> stores.at(2).buildIndex(table, INDEX, done)));
+        assertEquals(StoreOutcome.DONE, stores.await(stores.at(2).buildIndex(table, INDEX)));
         assertEquals(
                 List.of("p/a 1=x"),
                 stores.read(
@@ -209,11 +205,11 @@ class ClusterRowStoreTest {
     void registersOutlastARestoreOfTheirTableButNotItsEnd() {
         StoredTable table = stores.create("cql.k.t", false);
         RowStore.Decision write = (_, _, timestamp) -> set(table, "p", "", 1, "v", timestamp);
-        stores.await(done ->
-                stores.at(1).compareAndSet(partition(table, "p"), 1, write, Level.ONE, done));
+        stores.await(stores.at(1).compareAndSet(partition(table, "p"), 1, write, Level.ONE));
         GatewayNode node = stores.cluster.gateways().node(1);
-        stores.cluster.<Outcome>await(done ->
-                node.cluster().administer(new AdminOperation.DropTable(table.name()), done));
+        stores.cluster.await(
+                RequestFailure.outcomeOf(
+                        node.cluster().administer(new AdminOperation.DropTable(table.name()))));
         stores.cluster.runFor(Replay.REGISTER_INTERVAL);
         assertEquals(1, node.view().tables(CellTables.REGISTERS_PREFIX).size());
         stores.cluster.runFor(Replay.REGISTER_INTERVAL);
@@ -242,8 +238,10 @@ class ClusterRowStoreTest {
                                         + "x",
                                 timestamp);
         for (int i = 0; i < 30; i++)
-            stores.at(1 + i % 3)
-                    .compareAndSet(partition(table, "p"), 1, append, Level.ONE, outcomes::add);
+            StoreFailure.outcomeOf(
+                            stores.at(1 + i % 3)
+                                    .compareAndSet(partition(table, "p"), 1, append, Level.ONE))
+                    .whenDone(outcomes::add);
         stores.cluster.runUntil(() -> outcomes.size() == 30);
         assertEquals(Collections.nCopies(30, StoreOutcome.DONE), outcomes);
         assertEquals(
@@ -256,14 +254,17 @@ class ClusterRowStoreTest {
         StoredTable table = stores.create("cql.k.t", false);
         List<StoreOutcome> outcomes = new ArrayList<>();
         for (int i = 0; i < 30; i++)
-            stores.at(1 + i % 3)
-                    .write(
-                            List.of(
-                                    new PartitionUpdate(table, P)
-                                            .add(Bytes.EMPTY, Cell.increment(1, 2, 5))),
-                            false,
-                            Level.ALL,
-                            outcomes::add);
+            StoreFailure.outcomeOf(
+                            stores.at(1 + i % 3)
+                                    .write(
+                                            List.of(
+                                                    new PartitionUpdate(table, P)
+                                                            .add(
+                                                                    Bytes.EMPTY,
+                                                                    Cell.increment(1, 2, 5))),
+                                            false,
+                                            Level.ALL))
+                    .whenDone(outcomes::add);
         stores.cluster.runUntil(() -> outcomes.size() == 30);
         assertEquals(Collections.nCopies(30, StoreOutcome.DONE), outcomes);
         assertEquals(
@@ -301,12 +302,7 @@ class ClusterRowStoreTest {
                                 "1",
                                 "version_age",
                                 "10s"));
-        stores.cluster.<TableEntry>await(ready ->
-                stores.cluster
-                        .gateways()
-                        .node(1)
-                        .cluster()
-                        .ensureTable("t", options, ready, _ -> {}));
+        stores.cluster.await(stores.cluster.gateways().node(1).cluster().ensureTable("t", options));
         StoredTable table = new StoredTable("t", true, List.of());
         long now = stores.cluster.gateways().node(1).loop().wallMillis() / 1000;
         stores.write(

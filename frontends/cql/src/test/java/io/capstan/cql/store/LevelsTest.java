@@ -28,9 +28,7 @@ class LevelsTest {
                                 world.setLocalities(
                                         place -> new Locality(place <= 2 ? "eu" : "us", "")));
         DeclaredReplicas both = DeclaredReplicas.of(new TreeMap<>(Map.of("eu", 2, "us", 2)));
-        assertEquals(
-                StoreOutcome.DONE,
-                stores.await(done -> stores.at(1).create("cql.k.t", both, done)));
+        assertEquals(StoreOutcome.DONE, stores.await(stores.at(1).create("cql.k.t", both)));
         StoredTable table = new StoredTable("cql.k.t", true, List.of());
         stores.write(1, Level.EACH_QUORUM, set(table, "p", "a", 1, "both", 1));
         stores.isolate(3, 4);
@@ -48,7 +46,7 @@ class LevelsTest {
         Stores stores = new Stores(3);
         assertEquals(
                 StoreOutcome.DONE,
-                stores.await(done -> stores.at(1).create("cql.k.t", DeclaredReplicas.of(1), done)));
+                stores.await(stores.at(1).create("cql.k.t", DeclaredReplicas.of(1))));
         StoredTable table = new StoredTable("cql.k.t", false, List.of());
         stores.cluster.runFor(Duration.ofSeconds(1));
         stores.isolate(3);
@@ -57,7 +55,7 @@ class LevelsTest {
         stores.heal();
         assertEquals(
                 StoreOutcome.DONE,
-                stores.await(done -> stores.at(1).alter("cql.k.t", DeclaredReplicas.of(3), done)));
+                stores.await(stores.at(1).alter("cql.k.t", DeclaredReplicas.of(3))));
         stores.cluster.runFor(Duration.ofSeconds(40));
         assertEquals(9, stores.read(2, Level.THREE, Stores.all(table)).size());
     }
@@ -72,8 +70,7 @@ class LevelsTest {
         for (int place : List.of(2, 3))
             stores.cluster.world().network().cut(1, place, FaultKind.PARTITION);
         StoreOutcome outcome =
-                stores.await(
-                        done -> stores.at(1).write(List.of(update), false, Level.QUORUM, done));
+                stores.await(stores.at(1).write(List.of(update), false, Level.QUORUM));
         assertEquals(StoreOutcome.Step.SIMPLE, ((StoreOutcome.Timeout) outcome).step());
     }
 }

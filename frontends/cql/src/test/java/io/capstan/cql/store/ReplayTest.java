@@ -25,7 +25,7 @@ class ReplayTest {
                             List.of(
                                     set(table, "full", "", column, "x".repeat(1_000_000), 1),
                                     set(table, "other", "", column, "y", 1)));
-            stores.await(done -> log.postpone(writes, StoreOutcome.Step.BATCH, done));
+            stores.await(log.postpone(writes, StoreOutcome.Step.BATCH));
             stores.cluster.runFor(Duration.ofMillis(10));
         }
         stores.cluster.runFor(Duration.ofSeconds(12));

@@ -3,6 +3,8 @@ package io.capstan.cql.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.Promise;
+import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
@@ -60,19 +62,18 @@ final class Stores {
         return ((StoreGateway) cluster.gateways().gateway(place).orElseThrow()).store();
     }
 
-    StoreOutcome await(Consumer<Consumer<StoreOutcome>> call) {
-        return cluster.await(call);
+    StoreOutcome await(Promise<?> call) {
+        return cluster.await(StoreFailure.outcomeOf(call));
     }
 
     StoredTable create(String name, boolean clustered, StoredIndex... indexes) {
         for (StoredIndex index : indexes) create(index.name(), true);
-        assertEquals(
-                StoreOutcome.DONE, await(done -> at(1).create(name, DeclaredReplicas.of(3), done)));
+        assertEquals(StoreOutcome.DONE, await(at(1).create(name, DeclaredReplicas.of(3))));
         return new StoredTable(name, clustered, List.of(indexes));
     }
 
     StoreOutcome tryWrite(int place, Level level, PartitionUpdate... updates) {
-        return await(done -> at(place).write(List.of(updates), true, level, done));
+        return await(at(place).write(List.of(updates), true, level));
     }
 
     void write(int place, Level level, PartitionUpdate... updates) {
@@ -87,7 +88,7 @@ final class Stores {
                     lines.add(line(key, statics, row));
                     return RowVisitor.Next.ROW;
                 };
-        assertEquals(StoreOutcome.DONE, await(done -> at(place).read(query, level, 2, all, done)));
+        assertEquals(StoreOutcome.DONE, await(at(place).read(query, level, 2, all)));
         return lines;
     }
 
@@ -129,7 +130,7 @@ final class Stores {
                         new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 1000, Bytes.EMPTY),
                         TraceContext.NONE,
                         Duration.ofSeconds(5));
-        Outcome outcome = cluster.await(then -> node.cluster().submit(request, then));
+        Outcome outcome = cluster.await(RequestFailure.outcomeOf(node.cluster().submit(request)));
         return TableRequests.rowsOf((Outcome.Done) outcome).rows();
     }
 

@@ -22,7 +22,7 @@ import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.cluster.Cluster;
+import io.capstan.serving.store.OwnTable;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,25 +61,18 @@ public final class Catalog {
     }
 
     /// One of the gateway's own tables, which is created when it is first needed.
-    Promise<TableEntry> ownTable(String name, SortedMap<String, String> options) {
-        return node.view().table(name).map(Promise::of).orElseGet(() -> ensureTable(name, options));
+    Promise<TableEntry> ownTable(String name, int shards) {
+        return Storage.writing(new OwnTable(node, name, shards).entry());
     }
 
     Promise<TableEntry> ensureTable(String name, SortedMap<String, String> options) {
-        Promise<TableEntry> entry = new Promise<>();
-        node.cluster()
-                .ensureTable(
-                        name,
-                        options,
-                        entry::complete,
-                        failure -> entry.fail(Storage.error(failure)));
-        return entry;
+        return Storage.writing(node.cluster().ensureTable(name, options));
     }
 
     private Promise<TableId> id() {
         Optional<TableEntry> known = node.view().table(TABLE);
         if (known.isPresent()) return Promise.of(known.get().id());
-        return ensureTable(TABLE, Cluster.ownTableOptions(1))
+        return ownTable(TABLE, 1)
                 .map(TableEntry::id)
                 .recover(
                         ApiException.class,

@@ -92,46 +92,46 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
     public Promise<Ending> run(List<Part> parts, @Nullable Token token) {
         for (Part part : parts) part.table().require("A transaction");
         if (token == null) return attempt(parts, null, null, 1);
-        return catalog.ownTable(TOKENS, Cluster.ownTableOptions(4))
-                .then(tokens -> attempt(parts, token, tokens, 1));
+        return catalog.ownTable(TOKENS, 4).then(tokens -> attempt(parts, token, tokens, 1));
     }
 
     private Promise<Ending> attempt(
             List<Part> parts, @Nullable Token token, @Nullable TableEntry tokens, int attempt) {
-        Promise<Run> committed = new Promise<>();
+
         MemoryAccount account = storage.memory().account();
         long heldBytes = account.heldBytes();
         Runnable forgetRun = () -> account.release(account.heldBytes() - heldBytes);
-        storage.cluster()
-                .transact(
-                        OPTIONS,
-                        transaction -> {
-                            forgetRun.run();
-                            return program(transaction, parts, token, tokens);
-                        },
-                        committed::complete,
-                        failure -> committed.fail(Storage.error(failure)));
-        return committed.then(run -> {
-            if (run.error() != null) throw run.error();
-            Ending ending = run.ending();
-            if (ending != null)
-                return run.toNumber().isEmpty()
-                        ? Promise.of(ending)
-                        : follow(parts, run.toNumber(), ending);
-            if (attempt == MAX_ATTEMPTS)
-                throw new ApiException(
-                        ErrorType.TRANSACTION_CONFLICT, "Transaction is ongoing for the item");
-            forgetRun.run();
-            return number(run.toNumber())
-                    .recover(
-                            ApiException.class,
-                            error -> {
-                                throw error.type() == ErrorType.INTERNAL
-                                        ? Storage.unavailable(error.text())
-                                        : error;
-                            })
-                    .then(_ -> attempt(parts, token, tokens, attempt + 1));
-        });
+        Promise<Run> committed =
+                storage.cluster()
+                        .transact(
+                                OPTIONS,
+                                transaction -> {
+                                    forgetRun.run();
+                                    return program(transaction, parts, token, tokens);
+                                });
+        return Storage.writing(committed)
+                .then(run -> {
+                    if (run.error() != null) throw run.error();
+                    Ending ending = run.ending();
+                    if (ending != null)
+                        return run.toNumber().isEmpty()
+                                ? Promise.of(ending)
+                                : follow(parts, run.toNumber(), ending);
+                    if (attempt == MAX_ATTEMPTS)
+                        throw new ApiException(
+                                ErrorType.TRANSACTION_CONFLICT,
+                                "Transaction is ongoing for the item");
+                    forgetRun.run();
+                    return number(run.toNumber())
+                            .recover(
+                                    ApiException.class,
+                                    error -> {
+                                        throw error.type() == ErrorType.INTERNAL
+                                                ? Storage.unavailable(error.text())
+                                                : error;
+                                    })
+                            .then(_ -> attempt(parts, token, tokens, attempt + 1));
+                });
     }
 
     private Promise<Run> program(

@@ -2,6 +2,7 @@ package io.capstan.dynamo.store;
 
 import io.capstan.client.ClientRequest;
 import io.capstan.client.Promise;
+import io.capstan.client.RequestFailure;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
@@ -37,23 +38,30 @@ public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
     }
 
     Promise<Result> submit(TableId table, List<Consistency> levels, Operation operation) {
-        Promise<Result> result = new Promise<>();
-        cluster.submit(
+        var request =
                 new ClientRequest(
                         table,
                         ShardId.NONE,
                         levels,
                         operation,
                         TraceContext.NONE,
-                        Cluster.DEADLINE),
-                outcome -> {
-                    if (outcome instanceof Outcome.Done done) result.complete(done.result());
-                    else if (outcome instanceof Outcome.Unknown unknown
-                            && operation instanceof Query)
-                        result.fail(unavailable(unknown.reason()));
-                    else result.fail(error(outcome));
+                        Cluster.DEADLINE);
+        Promise<Result> result = cluster.submit(request).map(Outcome.Done::result);
+        return operation instanceof Query ? reading(result) : writing(result);
+    }
+
+    static <T> Promise<T> writing(Promise<T> request) {
+        return request.recover(RequestFailure.class, why -> Promise.failed(error(why.outcome())));
+    }
+
+    static <T> Promise<T> reading(Promise<T> request) {
+        return request.recover(
+                RequestFailure.class,
+                why -> {
+                    throw why.outcome() instanceof Outcome.Unknown unknown
+                            ? unavailable(unknown.reason())
+                            : error(why.outcome());
                 });
-        return result;
     }
 
     Promise<Optional<Row>> get(TableId table, List<Consistency> levels, Bytes key) {

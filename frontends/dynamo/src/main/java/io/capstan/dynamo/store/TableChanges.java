@@ -2,11 +2,11 @@ package io.capstan.dynamo.store;
 
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
+import io.capstan.client.RequestFailure;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.dynamo.program.QueuePrograms;
 import io.capstan.dynamo.program.RulePrograms;
@@ -220,19 +220,16 @@ public final class TableChanges {
                 .then(now -> {
                     if (now.isEmpty() || !isSameStage(now.get(), table.definition()))
                         return Promise.of(false);
-                    Promise<Boolean> dropped = new Promise<>();
-                    storage.cluster()
-                            .dropTable(
-                                    table.entry(),
-                                    outcome -> {
-                                        if (outcome instanceof Outcome.Done
-                                                || (outcome instanceof Outcome.Refused refused
-                                                        && refused.code()
-                                                                == ErrorCode.UNKNOWN_TABLE))
-                                            dropped.complete(true);
-                                        else dropped.fail(Storage.error(outcome));
+                    return storage.cluster()
+                            .dropTable(table.entry())
+                            .map(_ -> true)
+                            .recover(
+                                    RequestFailure.class,
+                                    why -> {
+                                        if (why.is(ErrorCode.UNKNOWN_TABLE))
+                                            return Promise.of(true);
+                                        throw Storage.error(why.outcome());
                                     });
-                    return dropped;
                 });
     }
 

@@ -8,9 +8,7 @@ import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.RoleNames;
 import io.capstan.core.access.Roles;
-import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.wire.RoleCodec;
@@ -19,9 +17,9 @@ import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.kernel.roles.RoleEditor;
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.cluster.NodeBusy;
 import io.capstan.serving.session.User;
+import io.capstan.serving.store.OwnTable;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +47,7 @@ final class OwnAccounts implements Accounts {
     private static final Bytes LOCKED = Bytes.utf8("l");
 
     private final GatewayNode node;
+    private final OwnTable table;
     private Optional<Row> row = Optional.empty();
     private Roles roles = NONE;
     private long readAtNanos;
@@ -56,13 +55,14 @@ final class OwnAccounts implements Accounts {
 
     OwnAccounts(GatewayNode node) {
         this.node = node;
+        table = new OwnTable(node, TABLE, 1);
     }
 
     @Override
     public void refresh(Call call, Runnable then) {
-        Optional<TableEntry> table = node.view().table(TABLE);
+
         long now = node.loop().monotonicNanos();
-        if (table.isEmpty()) {
+        if (!table.exists()) {
             row = Optional.empty();
             roles = NONE;
         }
@@ -71,26 +71,19 @@ final class OwnAccounts implements Accounts {
                         && now - readAtNanos < TRUSTED.toNanos()
                         && !requiresLogin()
                         && !call.isOf("etcdserverpb.Auth");
-        if (table.isEmpty() || isTrusted) {
+        if (!table.exists() || isTrusted) {
             then.run();
             return;
         }
-        node.cluster()
-                .get(
-                        table.get().id(),
-                        Consistency.LINEARIZABLE,
-                        KEY,
-                        outcome -> {
-                            if (outcome instanceof Outcome.Done done
-                                    && done.result() instanceof Result.Rows found) {
-                                found.rows().forEach(this::keep);
-                                readAtNanos = now;
-                                wasRead = true;
-                                then.run();
-                            } else {
-                                call.close(Keyspace.statusOf(outcome));
-                            }
-                        });
+        table.get(KEY)
+                .whenDone(
+                        found -> {
+                            found.ifPresent(this::keep);
+                            readAtNanos = now;
+                            wasRead = true;
+                            then.run();
+                        },
+                        call::fail);
     }
 
     private void keep(Row read) {
@@ -165,29 +158,10 @@ final class OwnAccounts implements Accounts {
                         KEY,
                         row.map(Row::value),
                         (isLocked ? LOCKED : OPEN).concat(RoleCodec.encodeAll(changed)));
-        Consumer<Outcome> failed = outcome -> call.close(Keyspace.statusOf(outcome));
-        node.cluster()
-                .ensureTable(
-                        TABLE,
-                        Cluster.ownTableOptions(1),
-                        table ->
-                                node.cluster()
-                                        .submit(
-                                                table.id(),
-                                                Consistency.LINEARIZABLE,
-                                                write,
-                                                outcome -> {
-                                                    if (outcome instanceof Outcome.Done done)
-                                                        refresh(
-                                                                call,
-                                                                done.result()
-                                                                                instanceof
-                                                                                Result.Written
-                                                                        ? then
-                                                                        : again);
-                                                    else failed.accept(outcome);
-                                                }),
-                        failed);
+        table.submit(Consistency.LINEARIZABLE, write)
+                .whenDone(
+                        result -> refresh(call, result instanceof Result.Written ? then : again),
+                        call::fail);
     }
 
     @Override

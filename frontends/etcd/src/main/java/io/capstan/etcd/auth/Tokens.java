@@ -3,18 +3,14 @@ package io.capstan.etcd.auth;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.Role;
-import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
-import io.capstan.core.request.Result;
 import io.capstan.etcd.call.Call;
-import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.session.User;
+import io.capstan.serving.store.OwnTable;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -37,12 +33,14 @@ public final class Tokens {
     public record Login(int format, String user, Bytes salt, long endMillis) {}
 
     private final GatewayNode node;
+    private final OwnTable table;
     private final Accounts accounts;
     private final LinkedHashMap<String, Login> known = new LinkedHashMap<>();
 
     public Tokens(GatewayNode node, Accounts accounts) {
         this.accounts = accounts;
         this.node = node;
+        table = new OwnTable(node, TABLE, 1);
     }
 
     /// Finds the call's user by its token, or else by its certificate, and then runs `then`.
@@ -70,31 +68,22 @@ public final class Tokens {
     }
 
     private void lookUp(Call call, String token, Runnable then, Consumer<EtcdError> refused) {
-        Optional<TableEntry> table = node.view().table(TABLE);
-        if (table.isEmpty()) {
+
+        if (!table.exists()) {
             refused.accept(EtcdError.INVALID_TOKEN);
             return;
         }
-        node.cluster()
-                .get(
-                        table.get().id(),
-                        Consistency.LINEARIZABLE,
-                        digest(token),
-                        outcome -> {
-                            if (!(outcome instanceof Outcome.Done done
-                                    && done.result() instanceof Result.Rows found)) {
-                                call.close(Keyspace.statusOf(outcome));
-                            } else if (found.rows().isEmpty()) {
-                                refused.accept(EtcdError.INVALID_TOKEN);
-                            } else {
-                                Login login =
-                                        Protobuf.decode(
-                                                Login.class,
-                                                found.rows().getFirst().value().compact());
-                                remember(token, login);
-                                accept(call, login, then, refused);
+        table.get(digest(token))
+                .map(found -> found.map(row -> Protobuf.decode(Login.class, row.value().compact())))
+                .whenDone(
+                        login -> {
+                            if (login.isEmpty()) refused.accept(EtcdError.INVALID_TOKEN);
+                            else {
+                                remember(token, login.get());
+                                accept(call, login.get(), then, refused);
                             }
-                        });
+                        },
+                        call::fail);
     }
 
     private void accept(Call call, Login login, Runnable then, Consumer<EtcdError> refused) {
@@ -142,26 +131,13 @@ public final class Tokens {
                                 Protobuf.encode(login),
                                 Bytes.EMPTY,
                                 new Expiry.After(LIFE)));
-        Consumer<Outcome> failed = outcome -> call.close(Keyspace.statusOf(outcome));
-        node.cluster()
-                .ensureTable(
-                        TABLE,
-                        io.capstan.serving.cluster.Cluster.ownTableOptions(1),
-                        table ->
-                                node.cluster()
-                                        .write(
-                                                table.id(),
-                                                List.of(),
-                                                put,
-                                                outcome -> {
-                                                    if (outcome instanceof Outcome.Done) {
-                                                        remember(token, login);
-                                                        then.accept(token);
-                                                    } else {
-                                                        failed.accept(outcome);
-                                                    }
-                                                }),
-                        failed);
+        table.write(List.of(), put)
+                .whenDone(
+                        _ -> {
+                            remember(token, login);
+                            then.accept(token);
+                        },
+                        call::fail);
     }
 
     private void remember(String token, Login login) {

@@ -1,5 +1,6 @@
 package io.capstan.etcd.call;
 
+import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.etcd.keyspace.Answer;
 import io.capstan.etcd.message.EtcdError;
@@ -162,6 +163,18 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
         };
     }
 
+    /// Ends the call because a request to the cluster, or a step after it, has failed.
+    public void fail(RuntimeException why) {
+        if (why instanceof RequestFailure failure) close(Keyspace.statusOf(failure.outcome()));
+        else if (why instanceof StatusException error) close(error.status());
+        else reportDefect(why);
+    }
+
+    private void reportDefect(Throwable defect) {
+        close(EtcdError.DEFECT.status());
+        keyspace.node().loop().reportDefect(defect);
+    }
+
     /// Runs the task unless the call has ended, and ends it with the task's exception.
     public void attempt(Runnable task) {
         if (!isClosed) guard(task);
@@ -171,11 +184,10 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
     public void guard(Runnable task) {
         try {
             task.run();
-        } catch (StatusException e) {
-            close(e.status());
-        } catch (RuntimeException | StackOverflowError | OutOfMemoryError defect) {
-            close(EtcdError.DEFECT.status());
-            keyspace.node().loop().reportDefect(defect);
+        } catch (RuntimeException e) {
+            fail(e);
+        } catch (StackOverflowError | OutOfMemoryError defect) {
+            reportDefect(defect);
         }
     }
 

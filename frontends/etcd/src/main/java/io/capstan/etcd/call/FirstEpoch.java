@@ -1,17 +1,16 @@
 package io.capstan.etcd.call;
 
+import io.capstan.client.Promise;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.etcd.keyspace.RowKeys;
 import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.serving.GatewayNode;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Gives an empty keyspace in a recovered cluster its [HistoryEpoch]. The recovery may have lost
@@ -31,24 +30,17 @@ final class FirstEpoch {
     }
 
     /// A full disk takes the write, so that deletions can follow it.
-    void ensure(TableId table, Runnable done, Consumer<Outcome> failed) {
+    Promise<TableId> ensure(TableId table) {
         Mutation.Put epoch =
                 HistoryEpoch.begin(
                         RowKeys.STATE, new HybridTime(node.view().lastRecovery().longAt(0)));
-        node.cluster()
+        return node.cluster()
                 .write(
                         table,
                         List.of(
                                 new Condition.Absent(RowKeys.STATE),
                                 new Condition.Absent(epoch.key())),
-                        List.of(FreeingPuts.declare(epoch)),
-                        outcome -> {
-                            if (outcome instanceof Outcome.Done) {
-                                checked = table;
-                                done.run();
-                            } else {
-                                failed.accept(outcome);
-                            }
-                        });
+                        List.of(FreeingPuts.declare(epoch)))
+                .map(_ -> checked = table);
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.etcd.call;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.RequestFailure;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -30,6 +31,7 @@ import io.capstan.etcd.message.Status;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.Cluster;
+import io.capstan.serving.store.OwnTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,10 +122,9 @@ public final class Keyspace {
     public void create(Consumer<Status> then) {
         awaitingTable.add(then);
         if (awaitingTable.size() > 1) return;
-        node.cluster()
-                .ensureTable(
-                        TABLE,
-                        Cluster.ownTableOptions(1),
+        new OwnTable(node, TABLE, 1)
+                .ensure()
+                .whenDone(
                         _ -> {
                             findTable();
                             run(
@@ -134,7 +135,8 @@ public final class Keyspace {
                                     Bytes.EMPTY,
                                     answer -> created(answer.status()));
                         },
-                        outcome -> created(statusOf(outcome)));
+                        RequestFailure.class,
+                        failure -> created(statusOf(failure.outcome())));
     }
 
     private void created(Status status) {
@@ -291,10 +293,12 @@ public final class Keyspace {
             return;
         }
         if (operation instanceof Command && firstEpoch.isUnchecked(asked)) {
-            firstEpoch.ensure(
-                    asked,
-                    () -> send(cluster, asked, level, operation, then),
-                    failure -> then.accept(Answer.failed(statusOf(failure))));
+            firstEpoch
+                    .ensure(asked)
+                    .whenDone(
+                            _ -> send(cluster, asked, level, operation, then),
+                            RequestFailure.class,
+                            failure -> then.accept(Answer.failed(statusOf(failure.outcome()))));
         } else {
             send(cluster, asked, level, operation, then);
         }
@@ -306,10 +310,16 @@ public final class Keyspace {
             List<Consistency> level,
             Operation operation,
             Consumer<Answer> then) {
-        cluster.submit(
-                new ClientRequest(
-                        asked, ShardId.NONE, level, operation, TraceContext.NONE, DEADLINE),
-                outcome -> {
+        RequestFailure.outcomeOf(
+                        cluster.submit(
+                                new ClientRequest(
+                                        asked,
+                                        ShardId.NONE,
+                                        level,
+                                        operation,
+                                        TraceContext.NONE,
+                                        DEADLINE)))
+                .whenDone(outcome -> {
                     if (outcome instanceof Outcome.Done && level.equals(LINEARIZABLE))
                         leaderCheck.leaderHasAnswered();
                     then.accept(answerOf(outcome, asked));

@@ -1,6 +1,7 @@
 package io.capstan.etcd.service;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
@@ -207,15 +208,12 @@ record ClusterService(Keyspace keyspace, Access access) {
                         new AdminOperation.TransferLeadership(target),
                         TraceContext.NONE,
                         Duration.ofSeconds(7));
-        keyspace.node()
-                .cluster()
-                .submit(
-                        transfer,
-                        outcome -> {
-                            if (outcome instanceof Outcome.Done)
-                                keyspace.run(call, Step.CONTINUE, Bytes.EMPTY, _ -> call.reply(0));
-                            else call.close(Keyspace.statusOf(outcome));
-                        });
+        RequestFailure.outcomeOf(keyspace.node().cluster().submit(transfer))
+                .whenDone(outcome -> {
+                    if (outcome instanceof Outcome.Done)
+                        keyspace.run(call, Step.CONTINUE, Bytes.EMPTY, _ -> call.reply(0));
+                    else call.close(Keyspace.statusOf(outcome));
+                });
     }
 
     void load(Call call, Migration.ImportRequest request, Bytes encoded) {

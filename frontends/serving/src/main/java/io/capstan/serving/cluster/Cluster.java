@@ -6,7 +6,9 @@ import io.capstan.client.Requests;
 import io.capstan.client.transaction.TransactionCore;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -17,17 +19,19 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.core.wire.WireReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.Optional;
 import java.util.function.Function;
 
-/// Requests to the cluster. Each callback runs exactly once, on the loop, and never before the call
-/// has returned. An outcome is done, refused or unknown; safe retries have happened before.
+/// Requests to the cluster. Each promise ends on the loop, and never before the call has returned.
+/// After a refusal or an unknown outcome it fails with a [RequestFailure]; safe retries have
+/// happened before.
 ///
 /// Requests in flight at the same time have no order, even on one row. A gateway that owes its
 /// client an order waits for the first outcome.
@@ -42,75 +46,60 @@ public interface Cluster {
     Duration DEADLINE = Duration.ofSeconds(10);
 
     /// Any request, also one for a shard program or with a number of replicas.
-    void submit(ClientRequest request, Consumer<Outcome> then);
+    Promise<Outcome.Done> submit(ClientRequest request);
 
     /// Runs `program` and commits. After a conflict it runs it again, until the deadline of the
-    /// options. `failed` gets a refusal, or the unknown outcome of the commit. A program that must
-    /// not write returns before it has buffered anything.
-    <T> void transact(
-            TransactionOptions options,
-            Function<TransactionCore, Promise<T>> program,
-            Consumer<T> committed,
-            Consumer<Outcome> failed);
+    /// options. A program that must not write returns before it has buffered anything.
+    <T> Promise<T> transact(
+            TransactionOptions options, Function<TransactionCore, Promise<T>> program);
 
     /// Creates a table with the options of `capstan table create`, unless one has this name.
-    /// Without `replicas` it gets as many as the cluster can hold, up to three. `ready` runs once
-    /// this node's [ClusterView] has the table. A gateway's tables need `partitioning=prefix`; if
+    /// Without `replicas` it gets as many as the cluster can hold, up to three. It ends once this
+    /// node's [ClusterView] has the table. A gateway's tables need `partitioning=prefix`; if
     /// another kind has the name, that is refused.
-    void ensureTable(
-            String name,
-            Map<String, String> options,
-            Consumer<TableEntry> ready,
-            Consumer<Outcome> failed);
+    Promise<TableEntry> ensureTable(String name, Map<String, String> options);
 
-    /// The options of a table for a gateway's own rows. No key of it may look like a
-    /// [io.capstan.kernel.program.Deadline]'s.
-    static SortedMap<String, String> ownTableOptions(int shards) {
-        SortedMap<String, String> options = new TreeMap<>();
-        options.put("partitioning", "prefix");
-        options.put("shards", Integer.toString(shards));
-        return options;
+    /// The latest entry of a table, which this node's view may not have yet.
+    default Promise<Optional<TableEntry>> findTable(String name) {
+        return get(TableId.SYSTEM, Consistency.LINEARIZABLE, CatalogKeys.table(name))
+                .map(found ->
+                        found.map(
+                                row -> TableEntryCodec.INSTANCE.read(new WireReader(row.value()))));
     }
 
     /// Drops the table if its name still belongs to its id. One that is no gateway's counts as
     /// unknown.
-    void dropTable(TableEntry table, Consumer<Outcome> then);
+    Promise<Outcome.Done> dropTable(TableEntry table);
 
-    default void administer(
-            AdminOperation.ClusterAdminOperation operation, Consumer<Outcome> then) {
-        submit(TableId.SYSTEM, Consistency.LINEARIZABLE, operation, then);
+    default Promise<Outcome.Done> administer(AdminOperation.ClusterAdminOperation operation) {
+        return submit(TableId.SYSTEM, Consistency.LINEARIZABLE, operation);
     }
 
     /// A command ignores the level. Build operations with [io.capstan.client.Requests].
-    default void submit(
-            TableId table, Consistency level, Operation operation, Consumer<Outcome> then) {
-        submit(
+    default Promise<Outcome.Done> submit(TableId table, Consistency level, Operation operation) {
+        return submit(
                 new ClientRequest(
                         table,
                         ShardId.NONE,
                         List.of(level),
                         operation,
                         TraceContext.NONE,
-                        DEADLINE),
-                then);
+                        DEADLINE));
     }
 
-    /// The result is `Result.Rows`.
-    default void get(TableId table, Consistency level, Bytes key, Consumer<Outcome> then) {
-        submit(table, level, Requests.get(key), then);
+    default Promise<Optional<Row>> get(TableId table, Consistency level, Bytes key) {
+        return submit(table, level, Requests.get(key))
+                .map(done -> ((Result.Rows) done.result()).rows().stream().findFirst());
     }
 
-    /// The result is `Result.Rows`.
-    default void scan(TableId table, Consistency level, Query.Scan page, Consumer<Outcome> then) {
-        submit(table, level, page, then);
+    default Promise<Result.Rows> scan(TableId table, Consistency level, Query.Scan page) {
+        return submit(table, level, page).map(done -> (Result.Rows) done.result());
     }
 
-    /// All keys are in one shard. The result is `Result.Written` or `Result.ConditionFailed`.
-    default void write(
-            TableId table,
-            List<Condition> conditions,
-            List<Mutation> mutations,
-            Consumer<Outcome> then) {
-        submit(table, Consistency.LINEARIZABLE, Requests.operation(conditions, mutations), then);
+    /// Tells whether the conditions held. All keys are in one shard.
+    default Promise<Boolean> write(
+            TableId table, List<Condition> conditions, List<Mutation> mutations) {
+        return submit(table, Consistency.LINEARIZABLE, Requests.operation(conditions, mutations))
+                .map(done -> !(done.result() instanceof Result.ConditionFailed));
     }
 }

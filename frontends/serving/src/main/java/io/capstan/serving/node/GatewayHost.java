@@ -104,13 +104,9 @@ public final class GatewayHost {
         if (catalog.row(key).equals(wanted)) return;
         Mutation change =
                 wanted.isPresent() ? new Mutation.Put(key, wanted.get()) : new Mutation.Delete(key);
-        background.write(
-                TableId.SYSTEM,
-                List.of(),
-                List.of(change),
-                _ -> {
-                    var _ = loop.schedule(RETRY_PAUSE, this::publish);
-                });
+        background
+                .write(TableId.SYSTEM, List.of(), List.of(change))
+                .always(() -> loop.schedule(RETRY_PAUSE, this::publish));
     }
 
     public GatewayNode node(GatewayKind kind, Users users, RequestCounter counter) {

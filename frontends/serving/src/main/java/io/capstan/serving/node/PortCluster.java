@@ -2,9 +2,9 @@ package io.capstan.serving.node;
 
 import io.capstan.client.ClientRequest;
 import io.capstan.client.Promise;
+import io.capstan.client.RequestFailure;
 import io.capstan.client.Requester;
 import io.capstan.client.transaction.TransactionCore;
-import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.client.transaction.TransactionPort;
 import io.capstan.core.catalog.TableEntry;
@@ -31,68 +31,66 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
     }
 
     @Override
-    public <T> void transact(
-            TransactionOptions options,
-            Function<TransactionCore, Promise<T>> program,
-            Consumer<T> committed,
-            Consumer<Outcome> failed) {
-        TransactionId id =
-                new TransactionId(
-                        Math.max(loop.wallMillis(), view.time().millis()), loop.randomLong());
+    public Promise<Outcome.Done> submit(ClientRequest request) {
+        Promise<Outcome.Done> result = new Promise<>();
+        submit(
+                request,
+                outcome -> {
+                    if (outcome instanceof Outcome.Done done) result.complete(done);
+                    else result.fail(new RequestFailure(outcome));
+                });
+        return result;
+    }
+
+    @Override
+    public <T> Promise<T> transact(
+            TransactionOptions options, Function<TransactionCore, Promise<T>> program) {
+        long millis = Math.max(loop.wallMillis(), view.time().millis());
+        TransactionId id = new TransactionId(millis, loop.randomLong());
+        Promise<T> result = new Promise<>();
         run(
-                Promise.from(() ->
-                        Promise.of(
+                Promise.of(id)
+                        .map(_ ->
                                 TransactionCore.begin(
-                                        this, id, options, TransactionLimits.MAX_PART_ROWS))),
+                                        this, id, options, TransactionLimits.MAX_PART_ROWS)),
                 program,
-                value -> loop.execute(() -> committed.accept(value)),
-                failure -> loop.execute(() -> failed.accept(failure.outcome())));
+                result);
+        return result;
     }
 
     private <T> void run(
             Promise<TransactionCore> begun,
             Function<TransactionCore, Promise<T>> program,
-            Consumer<T> committed,
-            Consumer<TransactionFailure> failed) {
+            Promise<T> result) {
+        Consumer<RuntimeException> failed = why -> loop.execute(() -> result.fail(why));
         begun.whenDone(
                 transaction ->
-                        Promise.from(() -> program.apply(transaction))
+                        begun.then(program)
                                 .then(value -> transaction.commit().map(_ -> value))
                                 .whenDone(
-                                        committed,
-                                        TransactionFailure.class,
+                                        value -> loop.execute(() -> result.complete(value)),
                                         failure -> {
                                             transaction.rollback();
                                             if (transaction.canRunAgain())
-                                                run(
-                                                        transaction.nextRun(),
-                                                        program,
-                                                        committed,
-                                                        failed);
+                                                run(transaction.nextRun(), program, result);
                                             else failed.accept(failure);
                                         }),
-                TransactionFailure.class,
                 failed);
     }
 
     @Override
-    public void ensureTable(
-            String name,
-            Map<String, String> options,
-            Consumer<TableEntry> ready,
-            Consumer<Outcome> failed) {
-        loop.execute(new TableCreation(this, name, options, ready, failed)::start);
+    public Promise<TableEntry> ensureTable(String name, Map<String, String> options) {
+        return new TableCreation(this, name, options).run();
     }
 
     @Override
-    public void dropTable(TableEntry table, Consumer<Outcome> then) {
-        if (TableCreation.isForeign(table))
-            loop.execute(() ->
-                    then.accept(
-                            new Outcome.Refused(
-                                    ErrorCode.UNKNOWN_TABLE,
-                                    "the gateway has no table " + table.name())));
-        else administer(new AdminOperation.DropTableWithId(table.id(), table.name()), then);
+    public Promise<Outcome.Done> dropTable(TableEntry table) {
+        if (!TableCreation.isForeign(table))
+            return administer(new AdminOperation.DropTableWithId(table.id(), table.name()));
+        var refusal =
+                new Outcome.Refused(
+                        ErrorCode.UNKNOWN_TABLE, "the gateway has no table " + table.name());
+        return loop.pause(Duration.ZERO).then(_ -> Promise.failed(new RequestFailure(refusal)));
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.capstan.serving.node;
 
-import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.client.Promise;
+import io.capstan.client.RequestFailure;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
@@ -25,17 +25,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /// Creates a table unless it exists, and waits until the node's catalog has it.
 ///
 /// It always asks the cluster, because the catalog may still show a table that was just dropped.
-record TableCreation(
-        PortCluster cluster,
-        String name,
-        Map<String, String> options,
-        Consumer<TableEntry> ready,
-        Consumer<Outcome> failed) {
+record TableCreation(PortCluster cluster, String name, Map<String, String> options) {
 
     private static final Duration POLL = Duration.ofMillis(5);
 
@@ -45,18 +39,16 @@ record TableCreation(
                 && GatewayTables.gatewayOf(table.name(), true).isPresent();
     }
 
-    void start() {
-        cluster.get(
-                TableId.SYSTEM,
-                Consistency.LINEARIZABLE,
-                CatalogKeys.table(name),
-                found -> {
-                    if (found instanceof Outcome.Done done && rows(done).isEmpty()) create();
-                    else awaitCatalog(found);
-                });
+    Promise<TableEntry> run() {
+        return cluster.findTable(name)
+                .then(found -> found.map(Promise::of).orElseGet(this::create))
+                .then(this::awaitCatalog)
+                .recover(
+                        RequestFailure.class,
+                        why -> why.is(ErrorCode.TABLE_EXISTS) ? run() : Promise.failed(why));
     }
 
-    private void create() {
+    private Promise<TableEntry> create() {
         SortedMap<String, String> policy = new TreeMap<>(options);
         SortedMap<String, String> placement = new TreeMap<>(options);
         placement
@@ -71,14 +63,14 @@ record TableCreation(
         boolean isShort =
                 !options.containsKey("replicas") && nodes < TablePolicy.DEFAULT.replicas();
         if (isShort) policy.put("replicas", Integer.toString(nodes));
-        switch (PolicyOptions.draft(policy)) {
+        return switch (PolicyOptions.draft(policy)) {
             case PolicyCheck.Refused refused ->
-                    failed.accept(
+                    throw new RequestFailure(
                             new Outcome.Refused(ErrorCode.IMPOSSIBLE_POLICY, refused.toString()));
             case PolicyCheck.Accepted accepted ->
-                    cluster.administer(
-                            operation(accepted.policy(), placement, isShort), this::created);
-        }
+                    cluster.administer(operation(accepted.policy(), placement, isShort))
+                            .map(TableCreation::entryIn);
+        };
     }
 
     private AdminOperation.ClusterAdminOperation operation(
@@ -92,41 +84,31 @@ record TableCreation(
         return new AdminOperation.CreatePlacedTable(table, placement);
     }
 
-    private void created(Outcome outcome) {
-        if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.TABLE_EXISTS)
-            start();
-        else awaitCatalog(outcome);
-    }
-
-    private void awaitCatalog(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Done done)) {
-            failed.accept(outcome);
-            return;
-        }
-        TableEntry table =
-                TableEntryCodec.INSTANCE.read(new WireReader(rows(done).getFirst().value()));
+    private Promise<TableEntry> awaitCatalog(TableEntry table) {
         if (isForeign(table))
-            failed.accept(
+            throw new RequestFailure(
                     new Outcome.Refused(
                             ErrorCode.IMPOSSIBLE_POLICY,
                             "the gateway needs the name "
                                     + name
                                     + ", which a key-value table has; restore a backup of that table under another name, and drop it"));
-        else poll(table.id(), cluster.monotonicNanos() + Cluster.DEADLINE.toNanos());
+        long untilNanos = cluster.monotonicNanos() + Cluster.DEADLINE.toNanos();
+        return Promise.repeat(() -> poll(table.id(), untilNanos));
     }
 
-    private void poll(TableId id, long untilNanos) {
+    private Promise<Optional<TableEntry>> poll(TableId id, long untilNanos) {
         Optional<TableEntry> known =
                 cluster.view().table(name).filter(table -> table.id().value() >= id.value());
-        if (known.isPresent()) ready.accept(known.get());
-        else if (cluster.monotonicNanos() - untilNanos >= 0)
-            failed.accept(
+        if (known.isPresent()) return Promise.of(known);
+        if (cluster.monotonicNanos() - untilNanos >= 0)
+            throw new RequestFailure(
                     new Outcome.Unknown(
                             "table " + name + " was created, but this node does not know it yet"));
-        else cluster.schedule(POLL, () -> poll(id, untilNanos));
+        return cluster.loop().pause(POLL).map(_ -> known);
     }
 
-    private static List<Row> rows(Outcome.Done done) {
-        return ((Result.Rows) done.result()).rows();
+    private static TableEntry entryIn(Outcome.Done done) {
+        Row row = ((Result.Rows) done.result()).rows().getFirst();
+        return TableEntryCodec.INSTANCE.read(new WireReader(row.value()));
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.gatewaysim.cql;
 
+import io.capstan.client.RequestFailure;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.TablePolicy;
@@ -134,11 +135,14 @@ final class CqlLoad implements ClientLoad {
                             .orElseThrow();
             node.loop()
                     .execute(() ->
-                            node.cluster()
-                                    .administer(
-                                            new AdminOperation.AlterTable(
-                                                    table.name(), table.policy(), shorter),
-                                            _ -> {}));
+                            RequestFailure.outcomeOf(
+                                            node.cluster()
+                                                    .administer(
+                                                            new AdminOperation.AlterTable(
+                                                                    table.name(),
+                                                                    table.policy(),
+                                                                    shorter)))
+                                    .whenDone(_ -> {}));
         }
         return tables.isEmpty();
     }

@@ -1,5 +1,6 @@
 package io.capstan.sim.gateway;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
@@ -84,6 +85,11 @@ public final class GatewayCluster {
         start.accept(result::add);
         runUntil(() -> !result.isEmpty());
         return result.getFirst();
+    }
+
+    /// Throws what the promise fails with.
+    public <T> T await(Promise<T> promise) {
+        return this.<T>await(then -> promise.whenDone(then));
     }
 
     /// Throws if that takes too long, or a gateway or replica has failed.

@@ -2,6 +2,7 @@ package io.capstan.sim.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.client.RequestFailure;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -48,15 +49,9 @@ class GatewayClusterTest {
             new GatewayCluster(3, GatewayKind.ETCD, GatewayClusterTest::echo, _ -> {});
 
     private TableEntry table(int place) {
-        return cluster.<TableEntry>await(then ->
+        return cluster.await(
                 requests(place)
-                        .ensureTable(
-                                "etcd.t",
-                                Map.of("shards", "1", "partitioning", "prefix"),
-                                then,
-                                failed -> {
-                                    throw new AssertionError(failed.toString());
-                                }));
+                        .ensureTable("etcd.t", Map.of("shards", "1", "partitioning", "prefix")));
     }
 
     private Cluster requests(int place) {
@@ -85,30 +80,27 @@ class GatewayClusterTest {
     void moreRequestsThanOneSessionHoldsAreInFlightOnOneRow() {
         TableEntry table = table(1);
         assertThat(table(2)).isEqualTo(table);
-        List<Outcome> outcomes = new ArrayList<>();
+        List<Boolean> outcomes = new ArrayList<>();
         for (int i = 0; i < 600; i++)
             requests(1)
-                    .write(
-                            table.id(),
-                            List.of(),
-                            List.of(new Mutation.Put(KEY, KEY)),
-                            outcomes::add);
+                    .write(table.id(), List.of(), List.of(new Mutation.Put(KEY, KEY)))
+                    .whenDone(outcomes::add);
         cluster.runUntil(() -> outcomes.size() == 600);
-        assertThat(outcomes).allMatch(Outcome.Done.class::isInstance);
+        assertThat(outcomes).containsOnly(true);
     }
 
     @Test
     void aGatewayNeitherAdoptsNorDropsAnotherTableOfItsName() {
         var creation = new AdminOperation.CreateTable("etcd.old", TablePolicy.DEFAULT);
-        cluster.<Outcome>await(then -> requests(1).administer(creation, then));
+        cluster.await(RequestFailure.outcomeOf(requests(1).administer(creation)));
         Outcome adoption =
                 cluster.<Outcome>await(then ->
                         requests(1)
-                                .ensureTable(
-                                        "etcd.old",
-                                        Map.of("partitioning", "prefix"),
+                                .ensureTable("etcd.old", Map.of("partitioning", "prefix"))
+                                .whenDone(
                                         _ -> {},
-                                        then));
+                                        RequestFailure.class,
+                                        why -> then.accept(why.outcome())));
         assertThat(adoption.toString()).contains("which a key-value table has");
         assertThat(cluster.gateways().node(1).view().tables("etcd")).isEmpty();
         TableEntry old =
@@ -119,7 +111,7 @@ class GatewayClusterTest {
                         .catalog()
                         .table("etcd.old")
                         .orElseThrow();
-        assertThat(cluster.<Outcome>await(then -> requests(1).dropTable(old, then)))
+        assertThat(cluster.await(RequestFailure.outcomeOf(requests(1).dropTable(old))))
                 .isInstanceOf(Outcome.Refused.class);
     }
 
@@ -148,9 +140,8 @@ class GatewayClusterTest {
                                                         table,
                                                         new Mutation.Put(KEY, Bytes.ofLong(next)));
                                                 return next;
-                                            }),
-                            counts::add,
-                            counts::add);
+                                            }))
+                    .whenDone(counts::add, counts::add);
         cluster.runUntil(() -> counts.size() == 3);
         assertThat(counts).containsExactlyInAnyOrder(1L, 2L, 3L);
     }
