@@ -99,6 +99,13 @@ class GuaranteesTest {
     }
 
     @Test
+    void aFloorAtTheStrongestLevelIsAdvisedOnce() {
+        var strict = policy(3, Consistency.LINEARIZABLE, Optional.of(Consistency.LINEARIZABLE));
+        assertThat(guarantees(strict).checkLevel("t", Consistency.EVENTUAL).toString())
+                .contains("use linearizable, or lower");
+    }
+
+    @Test
     void raftSupportsEveryLevel() {
         var guarantees = guarantees(TablePolicy.DEFAULT);
         assertThat(guarantees.supports(new Consistency.Bounded(Duration.ofHours(1)))).isTrue();

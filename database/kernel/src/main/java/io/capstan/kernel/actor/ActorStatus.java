@@ -12,6 +12,7 @@ import java.util.List;
 /// - `leader`: the node believed to lead, or [NodeId#NONE].
 /// - `detail`: more information, as `name=value` pairs or a progress list.
 /// - `peers`: at a leader, the known progress of each other member; otherwise empty.
+/// - `repair`: what a replica does to get rows that it may lack.
 public record ActorStatus(
         ReplicaRole role,
         String label,
@@ -21,7 +22,14 @@ public record ActorStatus(
         long last,
         NodeId leader,
         String detail,
-        List<PeerProgress> peers) {
+        List<PeerProgress> peers,
+        Repair repair) {
+    public enum Repair {
+        NONE,
+        COMPARING,
+        REFILLING
+    }
+
     /// Another member of the group. Everything up to `match` is durable there.
     public record PeerProgress(NodeId node, long match) {}
 
@@ -39,7 +47,7 @@ public record ActorStatus(
             NodeId leader,
             String detail,
             List<PeerProgress> peers) {
-        this(role, role.letter(), term, commit, applied, last, leader, detail, peers);
+        this(role, role.letter(), term, commit, applied, last, leader, detail, peers, Repair.NONE);
     }
 
     /// The status of a replica that is not a leader.
@@ -63,7 +71,22 @@ public record ActorStatus(
             long last,
             NodeId leader,
             String detail) {
-        this(ReplicaRole.OTHER, activity, term, commit, applied, last, leader, detail, List.of());
+        this(
+                ReplicaRole.OTHER,
+                activity,
+                term,
+                commit,
+                applied,
+                last,
+                leader,
+                detail,
+                List.of(),
+                Repair.NONE);
+    }
+
+    public ActorStatus with(Repair now) {
+        return new ActorStatus(
+                role, label, term, commit, applied, last, leader, detail, peers, now);
     }
 
     public boolean isLeader() {

@@ -175,7 +175,8 @@ public final class RequestDispatcher implements RouterContext {
         return ofReplicas.sweep() || waitsAtNode;
     }
 
-    void send(NodeId to, RequestId id, Outcome outcome) {
+    void send(NodeId to, RequestId id, Outcome answer) {
+        Outcome outcome = to.isClient() ? NodeNameRewriter.rewrite(answer, catalog) : answer;
         if (!to.isClient() || !local.answer(to, id, outcome)) messages.sendOutcome(to, id, outcome);
     }
 
@@ -245,10 +246,7 @@ public final class RequestDispatcher implements RouterContext {
     public void deliver(NodeId origin, RequestId id, Outcome outcome) {
         if (!tracer.isIdle()) tracer.originAnswered(id, outcome);
         if (!origin.equals(self)) {
-            send(
-                    origin,
-                    id,
-                    origin.isClient() ? NodeNameRewriter.rewrite(outcome, catalog) : outcome);
+            send(origin, id, outcome);
             return;
         }
         ActorSlot<?> caller = callers.remove(id);

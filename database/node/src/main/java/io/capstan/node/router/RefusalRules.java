@@ -1,5 +1,6 @@
 package io.capstan.node.router;
 
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -9,6 +10,12 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.RefusalCertainty;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
+import java.util.Locale;
+import java.util.function.Predicate;
 
 /// Decides how the router reacts to a refusal, and what it may truthfully tell the client.
 final class RefusalRules {
@@ -46,6 +53,27 @@ final class RefusalRules {
                         + " is alive but has stopped answering requests for shard "
                         + shard
                         + ", so its circuit breaker is open; retry, and see `capstan status`");
+    }
+
+    /// Whether a part of a coordinator's read has used half of its time. It expires together with
+    /// the client's request, so a refusal at its deadline would reach nobody.
+    static boolean isLatePartOfRead(RoutedRequest each, long nowNanos) {
+        return each.request.operation() instanceof TransactionQuery.Read
+                && each.request.level() instanceof Consistency.Linearizable
+                && nowNanos - each.startNanos >= each.deadlineNanos - nowNanos;
+    }
+
+    static Outcome noMajority(ShardDescriptor shard, Catalog catalog, Predicate<NodeId> isAlive) {
+        String table = catalog.table(shard.table()).map(TableEntry::name).orElse("(dropped)");
+        var silent = shard.members().stream().map(Member::node).filter(isAlive.negate()).toList();
+        return new Outcome.Refused(
+                ErrorCode.NO_QUORUM,
+                String.format(
+                        Locale.ROOT,
+                        "shard %s of table %s has no majority: this node cannot reach %s; retry, or use another node",
+                        shard.shard(),
+                        table,
+                        silent));
     }
 
     /// The outcome of a request whose deadline has passed.

@@ -172,7 +172,9 @@ sealed interface RouteResolution {
                 new Outcome.Refused(
                         ErrorCode.SHARD_MOVED,
                         "no shard of table "
-                                + request.table()
+                                + catalog.table(request.table())
+                                        .map(TableEntry::name)
+                                        .orElse("(dropped)")
                                 + " holds this key in the catalog of version "
                                 + catalog.version()
                                 + "; try again"));

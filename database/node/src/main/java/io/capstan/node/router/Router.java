@@ -21,6 +21,7 @@ import io.capstan.core.scan.MultiShardScan;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.LeaderHint;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
@@ -220,6 +221,12 @@ public final class Router implements HostPart {
     }
 
     private void handleDue(CurrentTime now, RoutedRequest each) {
+        if (each.shard != null
+                && RefusalRules.isLatePartOfRead(each, now.monotonicNanos())
+                && !catalog.serves(each.shard, this::isAlive)) {
+            finish(each, RefusalRules.noMajority(each.shard, catalog, this::isAlive));
+            return;
+        }
         boolean isOver = each.deadlineNanos <= now.monotonicNanos();
         NodeId leader = each.shard == null ? NodeId.NONE : leaders.of(each.shard.shard());
         if (!isOver && !limits.allowsRetry(each, leader, now.monotonicNanos())) {
@@ -228,7 +235,7 @@ public final class Router implements HostPart {
         }
         if (each.currentNode != null && each.shard != null)
             leaders.invalidate(each.shard.shard(), each.currentNode);
-        if (isOver) giveUp(each);
+        if (isOver) finish(each, RefusalRules.atDeadline(each));
         else retry(now, each);
     }
 
@@ -473,8 +480,8 @@ public final class Router implements HostPart {
                 && !selector.hasUnaskedAlive(asked);
     }
 
-    private void giveUp(RoutedRequest each) {
-        finish(each, RefusalRules.atDeadline(each));
+    private boolean isAlive(NodeId node) {
+        return context.liveness(node) == Liveness.ALIVE;
     }
 
     private void pause(CurrentTime now, RoutedRequest each) {

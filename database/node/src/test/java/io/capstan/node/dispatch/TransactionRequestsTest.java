@@ -58,6 +58,23 @@ class TransactionRequestsTest {
     }
 
     @Test
+    void aNodeThatIsCutOffSaysBeforeTheDeadlineWhichShardLacksAMajority() {
+        Outcome.Done put = (Outcome.Done) client.put(node, table, "k", "1");
+        cluster.partition("n1");
+        cluster.run(Duration.ofSeconds(5));
+        var read =
+                new TransactionQuery.Read(
+                        new RowsToRead.Keys(List.of(utf8("k"))),
+                        ReadTime.atLeast(put.stamp()),
+                        Optional.empty());
+        Request request = client.request(table, Consistency.LINEARIZABLE, _ -> read);
+
+        assertThat(((Outcome.Refused) client.ask(node, request)).message())
+                .contains(put.shard() + " of table t has no majority", "n2", "n3");
+        assertThat(cluster.wallMillis()).isLessThan(request.tag().expiry().millis());
+    }
+
+    @Test
     void aPreparedTransactionWithoutADecisionBlocksOthersForLessThanTwoSeconds() {
         client.put(node, table, "k", "before");
         Outcome prepared =

@@ -347,13 +347,14 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
                         ? ReplicaRole.QUORUM_MEMBER
                         : ReplicaRole.LEARNER;
         return new ActorStatus(
-                role,
-                log.hardState().starts(),
-                log.durable(),
-                log.applied(),
-                log.last(),
-                NodeId.NONE,
-                detail);
+                        role,
+                        log.hardState().starts(),
+                        log.durable(),
+                        log.applied(),
+                        log.last(),
+                        NodeId.NONE,
+                        detail)
+                .with(isComparing ? ActorStatus.Repair.COMPARING : ActorStatus.Repair.NONE);
     }
 
     @Override

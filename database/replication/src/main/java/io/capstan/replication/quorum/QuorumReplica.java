@@ -448,15 +448,19 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     @Override
     public ActorStatus status() {
         return new ActorStatus(
-                state.isMember() && !state.isCatchingUp()
-                        ? ReplicaRole.QUORUM_MEMBER
-                        : ReplicaRole.LEARNER,
-                log.writer().epoch(),
-                log.durable(),
-                log.applied(),
-                log.last(),
-                NodeId.NONE,
-                detail());
+                        state.isMember() && !state.isCatchingUp()
+                                ? ReplicaRole.QUORUM_MEMBER
+                                : ReplicaRole.LEARNER,
+                        log.writer().epoch(),
+                        log.durable(),
+                        log.applied(),
+                        log.last(),
+                        NodeId.NONE,
+                        detail())
+                .with(
+                        merkleSync.isPending()
+                                ? ActorStatus.Repair.COMPARING
+                                : ActorStatus.Repair.NONE);
     }
 
     private String detail() {

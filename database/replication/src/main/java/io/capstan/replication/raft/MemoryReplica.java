@@ -173,12 +173,13 @@ final class MemoryReplica extends RaftReplica {
         ActorStatus shared = super.status();
         if (!own.lostRows) return shared;
         return new ActorStatus(
-                ReplicaRole.LEARNER,
-                shared.term(),
-                shared.commit(),
-                shared.applied(),
-                shared.last(),
-                shared.leader(),
-                ("refilling " + shared.detail()).strip());
+                        ReplicaRole.LEARNER,
+                        shared.term(),
+                        shared.commit(),
+                        shared.applied(),
+                        shared.last(),
+                        shared.leader(),
+                        ("refilling " + shared.detail()).strip())
+                .with(ActorStatus.Repair.REFILLING);
     }
 }

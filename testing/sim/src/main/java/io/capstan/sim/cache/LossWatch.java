@@ -5,6 +5,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.MemoryOptions;
 import io.capstan.core.quorum.VoteResult;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.sim.world.World;
 import java.util.Map;
@@ -52,7 +53,7 @@ final class LossWatch {
                 if (shard == null || replica.descriptor().epoch() > shard.epoch())
                     shard = replica.descriptor();
                 int process = world.node(node.getKey()).incarnation();
-                if (replica.status().detail().startsWith("refilling")) refills = true;
+                if (replica.status().repair() == ActorStatus.Repair.REFILLING) refills = true;
                 else filled.put(node.getKey(), process);
                 if (filled.getOrDefault(node.getKey(), -1) == process)
                     withRows.add(replica.address().replica());

@@ -7,6 +7,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.kernel.log.FetchResult;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
@@ -54,7 +55,7 @@ final class ConvergenceCheck {
                             .findFirst();
             if (status.isEmpty())
                 return Optional.of(shard.shard() + ": " + member + " is not running");
-            if (status.get().status().detail().contains(" comparing"))
+            if (status.get().status().repair() == ActorStatus.Repair.COMPARING)
                 return Optional.of(
                         shard.shard() + ": " + member + " is still comparing rows: " + status);
             if (status.get().status().applied() != status.get().status().last())
