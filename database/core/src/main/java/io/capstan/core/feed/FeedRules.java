@@ -1,5 +1,7 @@
 package io.capstan.core.feed;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.TableId;
@@ -68,9 +70,5 @@ public final class FeedRules {
                             + options.keys()
                             + "; name the same keys, or none");
         return Optional.empty();
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
     }
 }

@@ -24,6 +24,7 @@ public record Refusal(
         VERSIONS_GONE(ErrorCode.LEVEL_UNAVAILABLE, "(\\S+) no longer has the versions"),
         STALE_SNAPSHOT(ErrorCode.LEVEL_UNPROVEN, "the snapshot may lack an earlier commit"),
 
+        ALREADY_LEADER(ErrorCode.TRANSFER_REFUSED, "(\\S+) leads shard \\S+ already"),
         /// The code says all.
         NONE(null, "");
 
@@ -51,6 +52,11 @@ public record Refusal(
                         code, reason, words.groupCount() > 0 ? words.group(1) : "", wait);
         }
         return new Refusal(code, Reason.NONE, "", wait);
+    }
+
+    /// The result of a check that refuses.
+    public static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
+        return Optional.of(new Outcome.Refused(code, message));
     }
 
     /// The time is rounded into 1 ms to a day.

@@ -1,5 +1,7 @@
 package io.capstan.node.control;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
@@ -166,9 +168,5 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
             conditions.add(SystemTableRequests.unchanged(catalog, CatalogKeys.shard(shard)));
         }
         return conditions;
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
     }
 }

@@ -1,5 +1,7 @@
 package io.capstan.node.control;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
@@ -103,9 +105,5 @@ record DirectoryRequests(Catalog catalog, CurrentTime now) {
         Condition sameLayout = SystemTableRequests.unchanged(catalog, Directory.key(table.id()));
         return new JobChange(
                 Bytes.EMPTY, Bytes.EMPTY, List.of(sameLayout), List.of(), refused(code, why));
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
     }
 }

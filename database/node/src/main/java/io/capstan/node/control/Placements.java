@@ -1,5 +1,7 @@
 package io.capstan.node.control;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
@@ -228,9 +230,5 @@ record Placements(Catalog catalog) {
 
     private static Optional<Outcome.Refused> lacksNodes(String why) {
         return refused(ErrorCode.NOT_ENOUGH_NODES, why);
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
     }
 }

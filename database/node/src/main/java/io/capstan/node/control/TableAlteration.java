@@ -1,5 +1,7 @@
 package io.capstan.node.control;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
@@ -172,9 +174,5 @@ record TableAlteration(
     private static TableAlteration refusing(
             List<Condition> conditions, Optional<Outcome.Refused> refusal) {
         return new TableAlteration(Bytes.EMPTY, Bytes.EMPTY, conditions, List.of(), refusal);
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
     }
 }

@@ -1,5 +1,7 @@
 package io.capstan.node.control;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
@@ -202,9 +204,5 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
                 .filter(row -> row.length() == Long.BYTES)
                 .map(row -> row.longAt(0))
                 .orElse(2L);
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
     }
 }

@@ -1,5 +1,7 @@
 package io.capstan.node.control;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
@@ -76,9 +78,5 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
     public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
         if (!changed.equals(key()) || actual.isPresent()) return Optional.empty();
         return refused(ErrorCode.UNKNOWN_TABLE, "table '" + table.name() + "' no longer exists");
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
     }
 }

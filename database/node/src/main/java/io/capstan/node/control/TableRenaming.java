@@ -1,5 +1,7 @@
 package io.capstan.node.control;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
@@ -105,9 +107,5 @@ record TableRenaming(
     @Override
     public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
         return Optional.empty();
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
     }
 }

@@ -1,5 +1,7 @@
 package io.capstan.node.statistics;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.ReadPosition;
@@ -139,10 +141,6 @@ public final class StatisticsCollector implements HostPart {
                     ErrorCode.TOO_MANY_PARTS,
                     "a request for a size may name " + ReadSize.MAX_RANGES + " ranges; split it");
         return Optional.empty();
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
     }
 
     /// Numbers follow the clock, so that a late report for an earlier process fits no survey.

@@ -1,5 +1,7 @@
 package io.capstan.replication.merge;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.crdt.CrdtWrite;
 import io.capstan.core.request.Command;
@@ -96,9 +98,5 @@ public record WriteChecks(ReplicaState<?> state, LocalLog log) {
                     ErrorCode.OVERLOADED,
                     waiting + " writes are waiting at " + state.node + "; retry later");
         return Optional.empty();
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String text) {
-        return Optional.of(new Outcome.Refused(code, text));
     }
 }

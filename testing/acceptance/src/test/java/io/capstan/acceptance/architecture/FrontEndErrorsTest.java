@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.transaction.TransactionFailure;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
@@ -13,6 +15,7 @@ import io.capstan.cql.store.Level;
 import io.capstan.cql.store.StoreOutcome;
 import io.capstan.dynamo.store.Storage;
 import io.capstan.etcd.call.Keyspace;
+import io.capstan.kernel.protocol.LeadershipRefusals;
 import io.capstan.sql.store.KvException;
 import io.capstan.sqlstore.StoreFailures;
 import java.time.Duration;
@@ -69,6 +72,15 @@ class FrontEndErrorsTest {
         var busy = new Outcome.Refused(ErrorCode.OVERLOADED, "busy");
         assertThat(sql(Refusal.withRetryAfter(busy, 7)).retryAfter())
                 .contains(Duration.ofMillis(7));
+    }
+
+    @Test
+    void aRepeatedTransferKeepsTheSentenceThatEarlierNodesCompare() {
+        var refused = LeadershipRefusals.alreadyLeader(new ReplicaId(2), new ShardId(7));
+        assertThat(refused.message()).isEqualTo("r2 leads shard s7 already");
+        assertThat(Refusal.of(refused))
+                .extracting(Refusal::reason, Refusal::subject)
+                .containsExactly(Refusal.Reason.ALREADY_LEADER, "r2");
     }
 
     private static String row(ErrorCode code) {

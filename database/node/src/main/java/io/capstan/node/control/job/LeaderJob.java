@@ -6,8 +6,8 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.kernel.protocol.LeadershipRefusals;
 import io.capstan.node.catalog.Catalog;
 import java.util.List;
 import java.util.Optional;
@@ -82,10 +82,11 @@ public final class LeaderJob implements JobKind {
     }
 
     private static boolean showsSuccess(Outcome outcome, ShardDescriptor shard, NodeId to) {
-        return outcome instanceof Outcome.Done
-                || shard.replicaOn(to)
-                        .map(target -> LeadershipRefusals.alreadyLeader(target, shard.shard()))
-                        .filter(outcome::equals)
+        if (!(outcome instanceof Outcome.Refused refused)) return outcome instanceof Outcome.Done;
+        Refusal refusal = Refusal.of(refused);
+        return refusal.reason() == Refusal.Reason.ALREADY_LEADER
+                && shard.replicaOn(to)
+                        .filter(target -> target.toString().equals(refusal.subject()))
                         .isPresent();
     }
 }

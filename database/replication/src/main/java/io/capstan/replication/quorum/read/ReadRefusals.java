@@ -1,5 +1,7 @@
 package io.capstan.replication.quorum.read;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -61,10 +63,6 @@ final class ReadRefusals {
 
     private String needs(int needed) {
         return "shard " + state.shard() + " needs " + needed + " of " + state.replicas();
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String text) {
-        return Optional.of(new Outcome.Refused(code, text));
     }
 
     Outcome.Refused tooManyLongReads() {

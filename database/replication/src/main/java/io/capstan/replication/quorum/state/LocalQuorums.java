@@ -1,5 +1,7 @@
 package io.capstan.replication.quorum.state;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
@@ -138,9 +140,5 @@ public final class LocalQuorums {
                 .map(Member::replica)
                 .filter(state.descriptor.configuration().voters()::contains)
                 .toList();
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String text) {
-        return Optional.of(new Outcome.Refused(code, text));
     }
 }

@@ -1,5 +1,7 @@
 package io.capstan.replication.quorum.write;
 
+import static io.capstan.core.request.Refusal.refused;
+
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -101,9 +103,5 @@ final class WriteRefusals {
                         + " replicas to hold a write: "
                         + state.describeLiveness()
                         + ". Retry, or ask for fewer replicas");
-    }
-
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String text) {
-        return Optional.of(new Outcome.Refused(code, text));
     }
 }
