@@ -11,6 +11,7 @@ import io.capstan.core.port.Network.Priority;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.HostMetrics;
@@ -68,7 +69,8 @@ class HostLoopTest {
                                 store,
                                 (_, _) -> {},
                                 clock,
-                                new SystemEntropy());
+                                new SystemEntropy(),
+                                ShardPrograms.BUILT_IN);
                 Host host =
                         new Host(
                                 HostOptions.named("n1", "here:1"),

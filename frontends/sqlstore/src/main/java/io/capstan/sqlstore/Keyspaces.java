@@ -61,10 +61,6 @@ public final class Keyspaces {
     private final ProtocolRegistry protocols;
     private volatile Map<String, Table> tables = new ConcurrentHashMap<>();
 
-    public Keyspaces(CapstanClient client) {
-        this(client, ProtocolRegistry.BUILT_IN);
-    }
-
     public Keyspaces(CapstanClient client, ProtocolRegistry protocols) {
         this.client = client;
         this.protocols = protocols;

@@ -8,7 +8,6 @@ import io.capstan.core.id.NodeId;
 import io.capstan.json.MalformedJson;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.NodeReport;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,11 +30,6 @@ public final class StatusQuery {
 
     public StatusQuery(AdminClient pages) {
         this.pages = pages;
-    }
-
-    /// `timeout`: for each round of requests. A round asks all its nodes at once.
-    public StatusQuery(Duration timeout) {
-        this(new AdminClient(timeout, Optional.empty()));
     }
 
     /// Queries the cluster that a command names, within that command's deadline.

@@ -29,6 +29,7 @@ class BenchJsonTest {
                         Duration.ZERO,
                         Duration.ofSeconds(2),
                         false,
+                        1,
                         1);
         BenchResult result =
                 new BenchResult(

@@ -11,17 +11,7 @@ record AllowedHostsType() implements SettingType<AllowedHosts> {
     }
 
     @Override
-    public String print(AllowedHosts value) {
-        return value.toString();
-    }
-
-    @Override
     public String syntax() {
         return AllowedHosts.SYNTAX;
-    }
-
-    @Override
-    public String range() {
-        return "";
     }
 }

@@ -12,11 +12,6 @@ record ConsistencyType() implements SettingType<Consistency> {
     }
 
     @Override
-    public String print(Consistency value) {
-        return value.toString();
-    }
-
-    @Override
     public String syntax() {
         return "LEVEL";
     }

@@ -29,17 +29,7 @@ public record EndpointType() implements SettingType<String> {
     }
 
     @Override
-    public String print(String value) {
-        return value;
-    }
-
-    @Override
     public String syntax() {
         return "HOST:PORT";
-    }
-
-    @Override
-    public String range() {
-        return "";
     }
 }

@@ -18,17 +18,7 @@ public record FolderType() implements SettingType<Path> {
     }
 
     @Override
-    public String print(Path value) {
-        return value.toString();
-    }
-
-    @Override
     public String syntax() {
         return "DIR";
-    }
-
-    @Override
-    public String range() {
-        return "";
     }
 }

@@ -25,17 +25,7 @@ record HttpUrlType() implements SettingType<String> {
     }
 
     @Override
-    public String print(String value) {
-        return value;
-    }
-
-    @Override
     public String syntax() {
         return "http[s]://HOST:PORT/PATH";
-    }
-
-    @Override
-    public String range() {
-        return "";
     }
 }

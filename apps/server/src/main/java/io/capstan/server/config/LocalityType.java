@@ -11,17 +11,7 @@ public record LocalityType() implements SettingType<Locality> {
     }
 
     @Override
-    public String print(Locality value) {
-        return value.toString();
-    }
-
-    @Override
     public String syntax() {
         return "region=NAME,zone=NAME";
-    }
-
-    @Override
-    public String range() {
-        return "";
     }
 }

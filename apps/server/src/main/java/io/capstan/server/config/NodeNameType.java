@@ -18,11 +18,6 @@ public record NodeNameType() implements SettingType<String> {
     }
 
     @Override
-    public String print(String value) {
-        return value;
-    }
-
-    @Override
     public String syntax() {
         return "NAME";
     }

@@ -20,11 +20,15 @@ public sealed interface SettingType<T>
     /// Parses this text, which has no surrounding blanks; an error carries a message for people.
     ParseResult<T> parse(String text);
 
-    String print(T value);
+    default String print(T value) {
+        return String.valueOf(value);
+    }
 
     /// The expected syntax in a word or two, such as `time` or `HOST:PORT`.
     String syntax();
 
     /// The minimum and maximum with their unit; empty if the syntax says enough.
-    String range();
+    default String range() {
+        return "";
+    }
 }

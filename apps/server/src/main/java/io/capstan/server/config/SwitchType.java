@@ -20,9 +20,4 @@ public record SwitchType() implements SettingType<Boolean> {
     public String syntax() {
         return "on or off";
     }
-
-    @Override
-    public String range() {
-        return "";
-    }
 }

@@ -27,42 +27,6 @@ public record NodeReport(
         VersionsReport version,
         List<AccusationReport> accusations,
         OverloadReport overload) {
-    public NodeReport(
-            String id,
-            String name,
-            String cluster,
-            String stopped,
-            String disk,
-            List<ReplicaReport> replicas,
-            List<LostReport> lost,
-            List<PeerReport> peers,
-            VersionsReport version) {
-        this(
-                id,
-                name,
-                cluster,
-                stopped,
-                disk,
-                replicas,
-                lost,
-                peers,
-                version,
-                List.of(),
-                OverloadReport.NONE);
-    }
-
-    public NodeReport(
-            String id,
-            String name,
-            String cluster,
-            String stopped,
-            String disk,
-            List<ReplicaReport> replicas,
-            List<LostReport> lost,
-            List<PeerReport> peers) {
-        this(id, name, cluster, stopped, disk, replicas, lost, peers, VersionsReport.FIRST);
-    }
-
     /// `voters`: the number of voters of the shard, as far as this replica knows; 0 if the replica
     /// is not initialized yet. `lags`: at a leader, how many committed entries each other node
     /// lacks, by node id. `leaderless`: whether the node says that the table works without leaders;
@@ -78,18 +42,6 @@ public record NodeReport(
             String failure,
             Map<String, Long> lags,
             boolean leaderless) {
-        public ReplicaReport(
-                long shard,
-                long table,
-                long voters,
-                ReplicaRole role,
-                long term,
-                long applied,
-                String leader,
-                String failure) {
-            this(shard, table, voters, role, term, applied, leader, failure, Map.of(), false);
-        }
-
         /// Whether it only stores writes for other replicas, and has no rows.
         public boolean isSpare() {
             return role.isSpare();

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.node.host.NodeStatus;
+import io.capstan.node.host.VersionStatus;
+import io.capstan.node.overload.OverloadStatus;
 import io.capstan.server.port.network.Transport;
 import io.capstan.server.telemetry.Telemetry;
 import java.io.IOException;
@@ -38,9 +41,13 @@ class AdminHttpTest {
                     1,
                     0,
                     "",
+                    ResourcePressure.Level.NORMAL,
                     List.of(),
                     List.of(),
-                    List.of());
+                    List.of(),
+                    VersionStatus.FIRST,
+                    List.of(),
+                    OverloadStatus.IDLE);
 
     private final Transport transport = new Transport();
     private final Telemetry telemetry = new Telemetry("n1", Optional.empty());

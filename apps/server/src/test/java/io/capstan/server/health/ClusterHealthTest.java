@@ -58,7 +58,17 @@ class ClusterHealthTest {
             if (!name.equals("n" + id))
                 peers.add(peer(name, List.of(unheard).contains(name) ? "dead" : "alive", ""));
         return new NodeReport(
-                "n" + id, "n" + id, "k", "", disk, List.of(replica), List.of(), peers);
+                "n" + id,
+                "n" + id,
+                "k",
+                "",
+                disk,
+                List.of(replica),
+                List.of(),
+                peers,
+                NodeReport.VersionsReport.FIRST,
+                List.of(),
+                OverloadReport.NONE);
     }
 
     private static NodeReport node(int id, String... unheard) {
@@ -108,7 +118,10 @@ class ClusterHealthTest {
                         "normal",
                         List.of(replica(ReplicaRole.LEADER, Map.of())),
                         List.of(),
-                        peers);
+                        peers,
+                        NodeReport.VersionsReport.FIRST,
+                        List.of(),
+                        OverloadReport.NONE);
         isMissingThird(health(refusing, node(2), node(3)), "no connection between it and n1");
     }
 
@@ -139,7 +152,10 @@ class ClusterHealthTest {
                         "normal",
                         List.of(replica(ReplicaRole.FOLLOWER, Map.of())),
                         List.of(),
-                        List.of());
+                        List.of(),
+                        NodeReport.VersionsReport.FIRST,
+                        List.of(),
+                        OverloadReport.NONE);
         isMissingThird(health(node(1), node(2), withoutPeers), "no connection");
         assertThat(health().spareNodes()).isNegative();
     }

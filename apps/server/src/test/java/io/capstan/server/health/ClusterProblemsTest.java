@@ -41,12 +41,24 @@ class ClusterProblemsTest {
                     .toList();
 
     private static ReplicaReport replica(ReplicaRole role, String failure) {
-        return new ReplicaReport(2, 2, 3, role, 1, 7, "n1", failure);
+        return new ReplicaReport(2, 2, 3, role, 1, 7, "n1", failure, Map.of(), false);
     }
 
     private static ClusterReport.Node node(
             String name, List<ReplicaReport> replicas, List<LostReport> lost) {
-        NodeReport says = new NodeReport(name, name, "k1", "", "normal", replicas, lost, PEERS);
+        NodeReport says =
+                new NodeReport(
+                        name,
+                        name,
+                        "k1",
+                        "",
+                        "normal",
+                        replicas,
+                        lost,
+                        PEERS,
+                        NodeReport.VersionsReport.FIRST,
+                        List.of(),
+                        OverloadReport.NONE);
         return new ClusterReport.Node(name, "127.0.0.1:1", ADMIN, Optional.of(says), "", "alive");
     }
 
@@ -114,7 +126,7 @@ class ClusterProblemsTest {
 
     @Test
     void aSystemGroupThatHasNotGrownYetLimitsWhatTheClusterSurvives() {
-        var voter = new ReplicaReport(1, 1, 1, ReplicaRole.LEADER, 1, 7, "n1", "");
+        var voter = new ReplicaReport(1, 1, 1, ReplicaRole.LEADER, 1, 7, "n1", "", Map.of(), false);
         ClusterReport report =
                 new ClusterReport(
                         "k1",
@@ -140,7 +152,19 @@ class ClusterProblemsTest {
                         .map(name ->
                                 new PeerReport(name, name, "", "", "dead", 0, "", List.of(), ""))
                         .toList();
-        var says = new NodeReport("n3", "n3", "k1", "", "normal", List.of(), List.of(), unheard);
+        var says =
+                new NodeReport(
+                        "n3",
+                        "n3",
+                        "k1",
+                        "",
+                        "normal",
+                        List.of(),
+                        List.of(),
+                        unheard,
+                        NodeReport.VersionsReport.FIRST,
+                        List.of(),
+                        OverloadReport.NONE);
         var node = new ClusterReport.Node("n3", "127.0.0.1:1", ADMIN, Optional.of(says), "", "");
         assertThat(with(node).nodeState("n3").orElseThrow().state()).isEqualTo("cut off");
         assertThat(problems(with(node))).singleElement().asString().startsWith("n3 is cut off");
@@ -257,7 +281,10 @@ class ClusterProblemsTest {
                         "full",
                         List.of(replica(ReplicaRole.FOLLOWER, "")),
                         List.of(),
-                        PEERS);
+                        PEERS,
+                        NodeReport.VersionsReport.FIRST,
+                        List.of(),
+                        OverloadReport.NONE);
         ClusterReport report =
                 with(
                         new ClusterReport.Node(

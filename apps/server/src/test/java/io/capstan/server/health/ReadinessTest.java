@@ -18,9 +18,12 @@ import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.ReplicaRole;
+import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.PeerStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
+import io.capstan.node.host.VersionStatus;
+import io.capstan.node.overload.OverloadStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,13 +75,17 @@ class ReadinessTest {
                 1,
                 4,
                 "",
+                ResourcePressure.Level.NORMAL,
                 List.of(replica),
                 List.of(),
                 List.of(
                         new PeerStatus(
                                 node(2), "n2", "127.0.0.1:7401", "", second, Optional.empty(), ""),
                         new PeerStatus(
-                                node(3), "n3", "127.0.0.1:7402", "", third, Optional.empty(), "")));
+                                node(3), "n3", "127.0.0.1:7402", "", third, Optional.empty(), "")),
+                VersionStatus.FIRST,
+                List.of(),
+                OverloadStatus.IDLE);
     }
 
     private static NodeStatus healthy(ReplicaStatus replica) {

@@ -40,9 +40,12 @@ import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.ReplicaRole;
+import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.kernel.time.TimeInterval;
 import io.capstan.node.host.HostMetrics;
 import io.capstan.node.host.NodeStatus;
+import io.capstan.node.host.VersionStatus;
+import io.capstan.node.overload.OverloadStatus;
 import io.capstan.node.replica.MemoryUsage;
 import java.time.Duration;
 import java.time.Instant;
@@ -124,7 +127,20 @@ class NodeMetricsTest {
                             Liveness.SUSPECTED,
                             Optional.empty(),
                             ""));
-        return new NodeStatus(SELF, "n1", new ClusterId(9), 3, 1, "", replicas, List.of(), peers);
+        return new NodeStatus(
+                SELF,
+                "n1",
+                new ClusterId(9),
+                3,
+                1,
+                "",
+                ResourcePressure.Level.NORMAL,
+                replicas,
+                List.of(),
+                peers,
+                VersionStatus.FIRST,
+                List.of(),
+                OverloadStatus.IDLE);
     }
 
     private static NodeStatus.ReplicaStatus leader(ShardId shard, int nodes) {

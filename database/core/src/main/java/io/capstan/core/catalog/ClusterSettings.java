@@ -64,10 +64,6 @@ public final class ClusterSettings {
         return isOn(ClusterSetting.HEALING);
     }
 
-    public boolean statistics() {
-        return isOn(ClusterSetting.STATISTICS) || splitting() || balancing();
-    }
-
     public Duration replaceAfter() {
         return Duration.ofMillis(number(ClusterSetting.REPLACE_AFTER));
     }

@@ -27,10 +27,6 @@ public record ConfirmedSteps(Bytes value) {
         }
     }
 
-    public static ConfirmedSteps of(List<PolicyChange> changes) {
-        return ofSteps(changes.stream().map(Step::of).toList());
-    }
-
     @Internal
     public static ConfirmedSteps ofSteps(List<Step> steps) {
         WireWriter out = new WireWriter();

@@ -44,14 +44,6 @@ public final class CrdtWrite {
 
     /// `before`: the coordinator's copy of the row; null if it has none.
     public CrdtWrite(
-            Coordinator coordinator,
-            RequestTag tag,
-            Mutation write,
-            @Nullable VersionedRow before) {
-        this(coordinator, Archiving.OFF, tag, write, before);
-    }
-
-    public CrdtWrite(
             Coordinator at,
             Archiving archiving,
             RequestTag tag,

@@ -48,10 +48,6 @@ public final class Keyring {
         return own.get().isPresent();
     }
 
-    public boolean knows(NodeId node) {
-        return published.apply(node).isPresent();
-    }
-
     /// Convinces only `to`; empty while a key is missing.
     public Optional<Bytes> mac(NodeId to, Bytes data) {
         return sharedWith(to).map(keys -> keys.mac(data));

@@ -25,10 +25,6 @@ public final class KeyCover {
         return List.copyOf(ranges.values());
     }
 
-    public boolean isEmpty() {
-        return ranges.isEmpty();
-    }
-
     public boolean contains(Bytes key) {
         Map.Entry<Bytes, KeyRange> before = ranges.floorEntry(key);
         return before != null && before.getValue().contains(key);

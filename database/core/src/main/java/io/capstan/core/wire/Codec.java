@@ -1,6 +1,9 @@
 package io.capstan.core.wire;
 
 import io.capstan.core.Bytes;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /// Converts the values of one type to bytes and back. The surrounding frame or record carries the
 /// version.
@@ -27,5 +30,28 @@ public interface Codec<T> {
         T value = read(in);
         in.requireEnd();
         return value;
+    }
+
+    static <T> Codec<T> of(BiConsumer<T, WireWriter> writer, Function<WireReader, T> reader) {
+        return new Codec<>() {
+            @Override
+            public void write(T value, WireWriter out) {
+                writer.accept(value, out);
+            }
+
+            @Override
+            public T read(WireReader in) {
+                return reader.apply(in);
+            }
+        };
+    }
+
+    static <T> Codec<Optional<T>> optional(Codec<T> codec) {
+        return of(
+                (value, out) -> {
+                    out.bool(value.isPresent());
+                    value.ifPresent(present -> codec.write(present, out));
+                },
+                in -> in.bool() ? Optional.of(codec.read(in)) : Optional.empty());
     }
 }

@@ -19,7 +19,7 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
     INSTANCE;
 
     private static final Codec<CommitRequest.TablePart> TABLE_PART =
-            TransactionCodecs.of(
+            Codec.of(
                     (part, out) -> ROWS.write(part.rows(), out.i64(part.table().value())),
                     in -> new CommitRequest.TablePart(new TableId(in.i64()), ROWS.read(in)));
 

@@ -12,15 +12,15 @@ import java.util.Optional;
 
 /// Encodes the values in the steps and stored records of three-phase commits.
 public final class CommitVoteCodecs {
-    static final Codec<Optional<HybridTime>> COMMIT_TIME = TransactionCodecs.optional(TIME);
+    static final Codec<Optional<HybridTime>> COMMIT_TIME = Codec.optional(TIME);
 
     static final Codec<CommitBallot> BALLOT =
-            TransactionCodecs.of(
+            Codec.of(
                     (ballot, out) -> out.varint(ballot.round()).i64(ballot.owner()),
                     in -> new CommitBallot(in.varint(), in.i64()));
 
     static final Codec<TransactionCommand.VoteRequest> VOTE_REQUEST =
-            TransactionCodecs.of(
+            Codec.of(
                     (request, out) -> {
                         ListCodec.write(request.voters(), SHARD, out);
                         TIME.write(request.after(), out);
@@ -30,7 +30,7 @@ public final class CommitVoteCodecs {
                                     ListCodec.read(in, SHARD), TIME.read(in)));
 
     static final Codec<TransactionCommand.Voter> VOTER =
-            TransactionCodecs.of(
+            Codec.of(
                     (voter, out) -> {
                         ATTEMPT.write(voter.attempt(), out);
                         ListCodec.write(voter.voters(), SHARD, out);
@@ -41,7 +41,7 @@ public final class CommitVoteCodecs {
                                     ATTEMPT.read(in), ListCodec.read(in, SHARD), SHARD.read(in)));
 
     public static final Codec<CommitVote> VOTE =
-            TransactionCodecs.of(
+            Codec.of(
                     (vote, out) -> {
                         ListCodec.write(vote.voters(), SHARD, out);
                         TIME.write(vote.votedAt(), out);

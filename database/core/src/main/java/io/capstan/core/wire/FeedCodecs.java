@@ -25,13 +25,13 @@ public final class FeedCodecs {
 
     /// At least one span. Each begins where the one before it ends, so it has only its end.
     public static final Codec<List<FeedSpan>> SPANS =
-            TransactionCodecs.of(FeedCodecs::writeSpans, FeedCodecs::readSpans);
+            Codec.of(FeedCodecs::writeSpans, FeedCodecs::readSpans);
 
     private static final Codec<FeedChange> CHANGE =
-            TransactionCodecs.of(FeedCodecs::writeChange, FeedCodecs::readChange);
+            Codec.of(FeedCodecs::writeChange, FeedCodecs::readChange);
 
     static final Codec<FeedPoll> POLL =
-            TransactionCodecs.of(
+            Codec.of(
                     (poll, out) -> {
                         KEYS.write(poll.keys(), out);
                         SPANS.write(poll.spans(), out);
@@ -48,7 +48,7 @@ public final class FeedCodecs {
                                     in.varintAsInt()));
 
     static final Codec<FeedPage> PAGE =
-            TransactionCodecs.of(
+            Codec.of(
                     (page, out) -> {
                         ListCodec.write(page.changes(), CHANGE, out);
                         SPANS.write(page.spans(), out);

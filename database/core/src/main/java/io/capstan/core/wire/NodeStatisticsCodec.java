@@ -16,12 +16,10 @@ public enum NodeStatisticsCodec implements Codec<NodeStatistics> {
 
     private static final double THOUSAND = 1000;
 
-    private static final Codec<Optional<Bytes>> KEY =
-            TransactionCodecs.optional(BytesCodec.INSTANCE);
+    private static final Codec<Optional<Bytes>> KEY = Codec.optional(BytesCodec.INSTANCE);
 
     private static final Codec<ReplicaStatistics> REPLICA =
-            TransactionCodecs.of(
-                    NodeStatisticsCodec::writeReplica, NodeStatisticsCodec::readReplica);
+            Codec.of(NodeStatisticsCodec::writeReplica, NodeStatisticsCodec::readReplica);
 
     @Override
     public void write(NodeStatistics value, WireWriter out) {

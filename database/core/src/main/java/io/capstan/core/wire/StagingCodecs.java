@@ -12,18 +12,18 @@ public final class StagingCodecs {
     private static final int SEAL = 2;
 
     private static final Codec<Long> NUMBER =
-            TransactionCodecs.of((number, out) -> out.varint(number), StagingCodecs::readNumber);
+            Codec.of((number, out) -> out.varint(number), StagingCodecs::readNumber);
 
     private static final Codec<NumberRanges> NUMBERS =
-            TransactionCodecs.of(
+            Codec.of(
                     (numbers, out) -> ListCodec.write(numbers.bounds(), NUMBER, out),
                     StagingCodecs::readNumbers);
 
     public static final Codec<Staging> STAGING =
-            TransactionCodecs.of(StagingCodecs::write, StagingCodecs::read);
+            Codec.of(StagingCodecs::write, StagingCodecs::read);
 
     public static final Codec<KeyCover> COVER =
-            TransactionCodecs.of(
+            Codec.of(
                     (cover, out) -> ListCodec.write(cover.ranges(), TransactionCodecs.RANGE, out),
                     in -> {
                         KeyCover cover = new KeyCover();
@@ -32,7 +32,7 @@ public final class StagingCodecs {
                     });
 
     static final Codec<StagedRead> READ =
-            TransactionCodecs.of(
+            Codec.of(
                     (read, out) -> {
                         TransactionCodecs.ATTEMPT.write(read.attempt(), out);
                         NUMBERS.write(read.excluded(), out);

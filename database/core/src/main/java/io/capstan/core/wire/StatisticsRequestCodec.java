@@ -15,10 +15,9 @@ public enum StatisticsRequestCodec implements Codec<StatisticsRequest> {
     private static final int READ_SIZE = 2;
 
     private static final Codec<TableId> TABLE =
-            TransactionCodecs.of(
-                    (table, out) -> out.i64(table.value()), in -> new TableId(in.i64()));
+            Codec.of((table, out) -> out.i64(table.value()), in -> new TableId(in.i64()));
 
-    private static final Codec<Optional<TableId>> SOME_TABLE = TransactionCodecs.optional(TABLE);
+    private static final Codec<Optional<TableId>> SOME_TABLE = Codec.optional(TABLE);
 
     @Override
     public void write(StatisticsRequest value, WireWriter out) {

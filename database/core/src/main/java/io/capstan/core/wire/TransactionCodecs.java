@@ -11,19 +11,16 @@ import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.TransactionId;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 
 /// Encodes the values that several messages and stored records of transactions contain.
 public final class TransactionCodecs {
     public static final Codec<TransactionId> ID =
-            of(
+            Codec.of(
                     (id, out) -> out.varint(id.startMillis()).i64(id.nonce()),
                     in -> new TransactionId(in.varint(), in.i64()));
 
     public static final Codec<Attempt> ATTEMPT =
-            of(
+            Codec.of(
                     (attempt, out) -> {
                         ID.write(attempt.transaction(), out);
                         out.varint(attempt.number());
@@ -31,22 +28,22 @@ public final class TransactionCodecs {
                     in -> new Attempt(ID.read(in), in.varintAsInt()));
 
     public static final Codec<ShardId> SHARD =
-            of((shard, out) -> out.i64(shard.value()), in -> new ShardId(in.i64()));
+            Codec.of((shard, out) -> out.i64(shard.value()), in -> new ShardId(in.i64()));
 
     static final Codec<HybridTime> TIME = HybridTimeCodec.INSTANCE;
 
     static final Codec<KeyRange> RANGE =
-            of(
+            Codec.of(
                     (range, out) -> out.bytes(range.from()).bytes(range.until()),
                     TransactionCodecs::readRange);
 
     static final Codec<KeyRead> KEY_READ =
-            of(
+            Codec.of(
                     (read, out) -> TIME.write(read.version(), out.bytes(read.key())),
                     in -> new KeyRead(in.bytes(), TIME.read(in)));
 
     static final Codec<PageRead> PAGE_READ =
-            of(
+            Codec.of(
                     (page, out) -> {
                         RANGE.write(page.keys(), out);
                         RANGE.write(page.routingKeys(), out);
@@ -55,7 +52,7 @@ public final class TransactionCodecs {
                     in -> new PageRead(RANGE.read(in), RANGE.read(in), in.i64(), in.varintAsInt()));
 
     public static final Codec<ReadWriteSet> ROWS =
-            of(
+            Codec.of(
                     (rows, out) -> {
                         ListCodec.write(rows.keyReads(), KEY_READ, out);
                         ListCodec.write(rows.pageReads(), PAGE_READ, out);
@@ -68,7 +65,7 @@ public final class TransactionCodecs {
                                     ListCodec.read(in, MutationCodec.INSTANCE)));
 
     static final Codec<TransactionResult.Aborted> ABORTED =
-            of(
+            Codec.of(
                     (aborted, out) -> out.varint(aborted.code().number()).text(aborted.message()),
                     in ->
                             new TransactionResult.Aborted(
@@ -84,23 +81,9 @@ public final class TransactionCodecs {
         return new KeyRange(from, until);
     }
 
-    static <T> Codec<T> of(BiConsumer<T, WireWriter> writer, Function<WireReader, T> reader) {
-        return new Codec<>() {
-            @Override
-            public void write(T value, WireWriter out) {
-                writer.accept(value, out);
-            }
-
-            @Override
-            public T read(WireReader in) {
-                return reader.apply(in);
-            }
-        };
-    }
-
     /// Encodes one of these constants by its place in the list, which therefore must not change.
     static <T> Codec<T> oneOf(List<T> constants) {
-        return of(
+        return Codec.of(
                 (value, out) -> out.u8(constants.indexOf(value)),
                 in -> {
                     int index = in.u8();
@@ -108,14 +91,5 @@ public final class TransactionCodecs {
                         throw new MalformedDataException(index + " is none of " + constants);
                     return constants.get(index);
                 });
-    }
-
-    static <T> Codec<Optional<T>> optional(Codec<T> codec) {
-        return of(
-                (value, out) -> {
-                    out.bool(value.isPresent());
-                    value.ifPresent(present -> codec.write(present, out));
-                },
-                in -> in.bool() ? Optional.of(codec.read(in)) : Optional.empty());
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.core.wire;
 
+import static io.capstan.core.wire.Codec.optional;
 import static io.capstan.core.wire.CommitVoteCodecs.BALLOT;
 import static io.capstan.core.wire.CommitVoteCodecs.COMMIT_TIME;
 import static io.capstan.core.wire.CommitVoteCodecs.VOTER;
@@ -10,7 +11,6 @@ import static io.capstan.core.wire.TransactionCodecs.ID;
 import static io.capstan.core.wire.TransactionCodecs.ROWS;
 import static io.capstan.core.wire.TransactionCodecs.SHARD;
 import static io.capstan.core.wire.TransactionCodecs.TIME;
-import static io.capstan.core.wire.TransactionCodecs.optional;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.TransactionCommand;

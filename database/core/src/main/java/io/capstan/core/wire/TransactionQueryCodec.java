@@ -1,9 +1,9 @@
 package io.capstan.core.wire;
 
+import static io.capstan.core.wire.Codec.optional;
 import static io.capstan.core.wire.TransactionCodecs.ATTEMPT;
 import static io.capstan.core.wire.TransactionCodecs.TIME;
 import static io.capstan.core.wire.TransactionCodecs.oneOf;
-import static io.capstan.core.wire.TransactionCodecs.optional;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.TransactionQuery;
@@ -32,7 +32,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     private static final int FIND_FRESH_TIME = 25;
 
     private static final Codec<String> NAME =
-            TransactionCodecs.of((name, out) -> out.text(name), WireReader::text);
+            Codec.of((name, out) -> out.text(name), WireReader::text);
 
     private static final Codec<LockMode> MODE =
             oneOf(
@@ -53,7 +53,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
                             ReadTime.Choice.UNCERTAIN));
 
     private static final Codec<ReadTime> READ_TIME =
-            TransactionCodecs.of(
+            Codec.of(
                     (time, out) -> {
                         CHOICE.write(time.choice(), out);
                         TIME.write(time.time(), out);
@@ -61,7 +61,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
                     in -> new ReadTime(CHOICE.read(in), TIME.read(in)));
 
     private static final Codec<LockRequest> LOCK =
-            TransactionCodecs.of(
+            Codec.of(
                     (lock, out) -> {
                         ATTEMPT.write(lock.attempt(), out);
                         MODE.write(lock.mode(), out);
@@ -80,10 +80,10 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     private static final Codec<Optional<LockRequest>> OPTIONAL_LOCK = optional(LOCK);
 
     private static final Codec<Bytes> KEY =
-            TransactionCodecs.of((key, out) -> out.bytes(key), WireReader::bytes);
+            Codec.of((key, out) -> out.bytes(key), WireReader::bytes);
 
     private static final Codec<HeldLocks> HELD =
-            TransactionCodecs.of(
+            Codec.of(
                     (held, out) -> {
                         ATTEMPT.write(held.attempt(), out);
                         MODE.write(held.mode(), out);

@@ -1,5 +1,6 @@
 package io.capstan.core.wire;
 
+import static io.capstan.core.wire.Codec.optional;
 import static io.capstan.core.wire.TransactionCodecs.ABORTED;
 import static io.capstan.core.wire.TransactionCodecs.ATTEMPT;
 import static io.capstan.core.wire.TransactionCodecs.ID;
@@ -7,7 +8,6 @@ import static io.capstan.core.wire.TransactionCodecs.PAGE_READ;
 import static io.capstan.core.wire.TransactionCodecs.SHARD;
 import static io.capstan.core.wire.TransactionCodecs.TIME;
 import static io.capstan.core.wire.TransactionCodecs.oneOf;
-import static io.capstan.core.wire.TransactionCodecs.optional;
 
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.TransactionResult;
@@ -34,8 +34,7 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
     private static final int FRESH_TIME = 21;
 
     private static final Codec<TableId> TABLE =
-            TransactionCodecs.of(
-                    (table, out) -> out.i64(table.value()), in -> new TableId(in.i64()));
+            Codec.of((table, out) -> out.i64(table.value()), in -> new TableId(in.i64()));
 
     private static final Codec<Optional<PageRead>> OPTIONAL_PAGE = optional(PAGE_READ);
     private static final Codec<TransactionActivity.State> STATE =
@@ -50,7 +49,7 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
                             TransactionActivity.State.PRE_ABORTED));
 
     private static final Codec<TransactionResult.ShardPosition> POSITION =
-            TransactionCodecs.of(
+            Codec.of(
                     (each, out) -> {
                         SHARD.write(each.shard(), out);
                         ReadPositionCodec.INSTANCE.write(each.position(), out);
@@ -60,7 +59,7 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
                                     SHARD.read(in), ReadPositionCodec.INSTANCE.read(in)));
 
     private static final Codec<TransactionActivity> ACTIVITY =
-            TransactionCodecs.of(
+            Codec.of(
                     (activity, out) -> {
                         ID.write(activity.transaction(), out);
                         STATE.write(activity.state(), out);

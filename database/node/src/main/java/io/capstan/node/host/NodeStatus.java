@@ -40,33 +40,6 @@ public record NodeStatus(
         VersionStatus version,
         List<Accusation> accusations,
         OverloadStatus overload) {
-    /// Of a node that can write to its log, in a cluster that was never raised.
-    public NodeStatus(
-            NodeId id,
-            String name,
-            ClusterId cluster,
-            long incarnation,
-            long catalogVersion,
-            String stopped,
-            List<ReplicaStatus> replicas,
-            List<LostReplica> lost,
-            List<PeerStatus> peers) {
-        this(
-                id,
-                name,
-                cluster,
-                incarnation,
-                catalogVersion,
-                stopped,
-                ResourcePressure.Level.NORMAL,
-                replicas,
-                lost,
-                peers,
-                VersionStatus.FIRST,
-                List.of(),
-                OverloadStatus.IDLE);
-    }
-
     public NodeStatus {
         replicas = List.copyOf(replicas);
         lost = List.copyOf(lost);

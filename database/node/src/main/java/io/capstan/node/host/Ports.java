@@ -40,15 +40,4 @@ public record Ports(
                 programs,
                 NodeMemory.ofOneThread(SIMULATED_MEMORY_BYTES));
     }
-
-    /// For a node without gateways.
-    public Ports(
-            Network network,
-            Disk disk,
-            KvStore store,
-            Readers readers,
-            Clock clock,
-            Entropy entropy) {
-        this(network, disk, store, readers, clock, entropy, ShardPrograms.BUILT_IN);
-    }
 }

@@ -135,10 +135,6 @@ public final class SnapshotReceiver {
         state.respond(0, to, new LogMessage.SnapshotResponse(state.term(), asked, nextChunk));
     }
 
-    public void persisted() {
-        persisted(this::on);
-    }
-
     /// Something became durable: perhaps the removal of the old transfer's id, or the first chunk
     /// of the new one.
     public void persisted(BiConsumer<ActorAddress, LogMessage.SnapshotRequest> receiveAgain) {

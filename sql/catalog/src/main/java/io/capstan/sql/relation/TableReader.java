@@ -19,12 +19,6 @@ public interface TableReader {
         return pages(index, List.of(range), columns, expectedRows).rows();
     }
 
-    /// The rows in any of the ranges, each once and in the order of the index. A round trip serves
-    /// hundreds of ranges.
-    default RowCursor scan(Index index, List<IndexRange> ranges, BitSet columns) {
-        return pages(index, ranges, columns, Integer.MAX_VALUE).rows();
-    }
-
     /// The same, for a caller with a program. Only that of a primary index is used.
     ScanPages pages(Index index, List<IndexRange> ranges, BitSet columns, int expectedRows);
 

@@ -6,7 +6,6 @@ import io.capstan.sql.binder.VariableValues;
 import io.capstan.sql.binder.Variables;
 import io.capstan.sql.ddl.DdlStatements;
 import io.capstan.sql.dml.DmlPlan;
-import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.syntax.Command;
@@ -134,12 +133,6 @@ record StatementPlanner(
                     action(
                             "NOTIFY",
                             () -> new NotificationCommands(context).send(channel, payload));
-            case Command.WithoutEffect(String tag, String reason) ->
-                    action(
-                            tag,
-                            () ->
-                                    context.settings()
-                                            .notice(Notice.of(tag + " has no effect: " + reason)));
             case Command.ChangeRoles(RoleStatement change) ->
                     action(change.command(), () -> new RoleCommands(context).run(change));
             case Command.Unsupported(String feature, int position) ->

@@ -10,10 +10,6 @@ public record Filter(Operator input, List<Expression> conditions) implements Ope
     /// Rows that an operator requests beyond its own demand if it may drop some.
     private static final int SPARE_ROWS = 32;
 
-    public static Operator of(Operator input, List<Expression> conditions) {
-        return conditions.isEmpty() ? input : new Filter(input, conditions);
-    }
-
     @Override
     public Cursor newCursor(Execution execution, int demand) {
         Cursor pushed = Pushdown.cursorOf(this, execution, withSpareRows(demand));

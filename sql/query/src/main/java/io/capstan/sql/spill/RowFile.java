@@ -59,10 +59,6 @@ final class RowFile {
         writtenRows = rows;
     }
 
-    long size() {
-        return rows;
-    }
-
     int pageCount() {
         return pages.size();
     }

@@ -115,10 +115,6 @@ public sealed interface Command extends Statement {
     /// its turn comes, so the statements before it in the same text still run.
     record Unsupported(String feature, int position) implements Command {}
 
-    /// A statement that dumps and frameworks send as a matter of course, and that has nothing to
-    /// change here. The client gets the reason as a notice.
-    record WithoutEffect(String tag, String reason) implements Command {}
-
     /// A change of the cluster's roles, which no transaction includes.
     record ChangeRoles(RoleStatement statement) implements Command {}
 

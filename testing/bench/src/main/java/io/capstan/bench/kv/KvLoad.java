@@ -28,20 +28,6 @@ public record KvLoad(
         long seed,
         int rows) {
 
-    /// Puts of one row.
-    public KvLoad(
-            LoadOperation operation,
-            Consistency level,
-            ReplicaCount replicaCount,
-            int valueBytes,
-            int keys,
-            Duration warmup,
-            Duration measured,
-            boolean bySecond,
-            long seed) {
-        this(operation, level, replicaCount, valueBytes, keys, warmup, measured, bySecond, seed, 1);
-    }
-
     /// All keys are kept in memory, so that none has to be built while time is measured.
     public static final int MAX_KEYS = 10_000_000;
 

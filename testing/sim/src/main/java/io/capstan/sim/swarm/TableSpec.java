@@ -113,11 +113,6 @@ public record TableSpec(String name, TablePolicy policy) {
         return has(Trait.LINEARIZABLE);
     }
 
-    /// Whether it supports conditional writes.
-    public boolean isConditional() {
-        return policy.supportsConditions();
-    }
-
     /// The guarantees of its policy.
     public Guarantees guarantees() {
         if (Protocols.REGISTRY.guarantees(policy)

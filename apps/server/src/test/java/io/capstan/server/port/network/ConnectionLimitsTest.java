@@ -151,14 +151,14 @@ class ConnectionLimitsTest {
 
     @Test
     void aSilentConnectionTimesOut() throws Exception {
-        Socket silent = connect(listen(ConnectionLimits.DEFAULT.withTimeouts(SHORT)));
+        Socket silent = connect(listen(withTimeouts(ConnectionLimits.DEFAULT, SHORT)));
         assertThat(lastRefusal(silent).message()).contains("no complete frame within 300 ms");
         assertThat(refused.next()).isEqualTo("silent");
     }
 
     @Test
     void aTruncatedFrameTimesOut() throws Exception {
-        int port = listen(ConnectionLimits.DEFAULT.withTimeouts(SHORT));
+        int port = listen(withTimeouts(ConnectionLimits.DEFAULT, SHORT));
         byte[] one = TestFrames.frame(CLIENT, 10).toArray();
         byte[] truncated = TestFrames.frame(CLIENT, 10).slice(0, 30).toArray();
         Socket half = send(port, Bytes.wrap(one).concat(Bytes.wrap(truncated)).toArray());
@@ -180,7 +180,7 @@ class ConnectionLimitsTest {
 
     @Test
     void aboveTheSilentLimitTheNewestIdleConnectionIsRefused() throws Exception {
-        int port = listen(ConnectionLimits.DEFAULT.withUnidentified(3));
+        int port = listen(withUnidentified(ConnectionLimits.DEFAULT, 3));
         Socket oldest = connect(port);
         Socket second = connect(port);
         Socket newestIdle = connect(port);
@@ -197,7 +197,7 @@ class ConnectionLimitsTest {
 
     @Test
     void duringAFloodOfSilentConnectionsASpeakingClientIsServed() throws Exception {
-        int port = listen(ConnectionLimits.DEFAULT.withUnidentified(5));
+        int port = listen(withUnidentified(ConnectionLimits.DEFAULT, 5));
         for (int i = 0; i < 50; i++) {
             Socket _ = connect(port);
         }
@@ -208,7 +208,7 @@ class ConnectionLimitsTest {
 
     @Test
     void clientsCannotCrowdOutPeers() throws Exception {
-        int port = listen(ConnectionLimits.DEFAULT.withExternal(2));
+        int port = listen(withExternal(ConnectionLimits.DEFAULT, 2));
         network.setAddress(NODE, new InetSocketAddress(HERE, 1));
         for (int i = 1; i <= 2; i++) {
             Socket _ = send(port, TestFrames.frame(NodeId.client(i), 10).toArray());
@@ -236,7 +236,7 @@ class ConnectionLimitsTest {
 
     @Test
     void partialFrameBytesAreBoundedInTotal() throws Exception {
-        int port = listen(ConnectionLimits.DEFAULT.withBytes(3 << 20, 1 << 20, 1 << 20));
+        int port = listen(withBytes(ConnectionLimits.DEFAULT, 3 << 20, 1 << 20, 1 << 20));
         byte[] most = TestFrames.frame(CLIENT, 2 << 20).slice(0, 2 << 20).toArray();
         Socket first = send(port, most);
         until(() -> network.partialFrameBytes() >= (2 << 20));
@@ -249,10 +249,10 @@ class ConnectionLimitsTest {
 
     @Test
     void aClientThatNeverReadsIsPausedAndThenClosed() throws Exception {
-        ConnectionLimits small = ConnectionLimits.DEFAULT.withTimeouts(Duration.ofSeconds(2));
+        ConnectionLimits small = withTimeouts(ConnectionLimits.DEFAULT, Duration.ofSeconds(2));
         Socket deaf =
                 send(
-                        listen(small.withBytes(1 << 20, 1 << 20, 64 << 20)),
+                        listen(withBytes(small, 1 << 20, 1 << 20, 64 << 20)),
                         TestFrames.frame(CLIENT, 1).toArray());
         assertThat(nextSender()).isEqualTo(CLIENT);
         Bytes answer = TestFrames.frame(NODE, 500_000);
@@ -271,7 +271,7 @@ class ConnectionLimitsTest {
 
     @Test
     void readingClientsAreServedWhileOthersStall() throws Exception {
-        int port = listen(ConnectionLimits.DEFAULT.withBytes(1 << 20, 4 << 20, 6 << 20));
+        int port = listen(withBytes(ConnectionLimits.DEFAULT, 1 << 20, 4 << 20, 6 << 20));
         Bytes answer = TestFrames.frame(NODE, 500_000);
         for (int i = 1; i <= 3; i++) {
             Socket _ = send(port, TestFrames.frame(NodeId.client(i), 1).toArray());
@@ -313,5 +313,59 @@ class ConnectionLimitsTest {
             other.send(NODE, Priority.DATA, ofAnotherVersion);
             assertThat(told.next()).contains("by peer", "version 9");
         }
+    }
+
+    private static ConnectionLimits withUnidentified(ConnectionLimits limits, int connections) {
+        return new ConnectionLimits(
+                connections,
+                limits.external(),
+                limits.firstFrameTimeout(),
+                limits.frameTimeout(),
+                limits.unreadAnswerTimeout(),
+                limits.partialFrameBytes(),
+                limits.answerBytes(),
+                limits.totalAnswerBytes(),
+                limits.checkInterval());
+    }
+
+    private static ConnectionLimits withExternal(ConnectionLimits limits, int connections) {
+        return new ConnectionLimits(
+                limits.unidentified(),
+                connections,
+                limits.firstFrameTimeout(),
+                limits.frameTimeout(),
+                limits.unreadAnswerTimeout(),
+                limits.partialFrameBytes(),
+                limits.answerBytes(),
+                limits.totalAnswerBytes(),
+                limits.checkInterval());
+    }
+
+    /// The same limits with all timeouts set to `patience`, checked ten times as often.
+    private static ConnectionLimits withTimeouts(ConnectionLimits limits, Duration patience) {
+        return new ConnectionLimits(
+                limits.unidentified(),
+                limits.external(),
+                patience,
+                patience,
+                patience,
+                limits.partialFrameBytes(),
+                limits.answerBytes(),
+                limits.totalAnswerBytes(),
+                patience.dividedBy(10));
+    }
+
+    private static ConnectionLimits withBytes(
+            ConnectionLimits limits, long unfinished, int answers, long allAnswers) {
+        return new ConnectionLimits(
+                limits.unidentified(),
+                limits.external(),
+                limits.firstFrameTimeout(),
+                limits.frameTimeout(),
+                limits.unreadAnswerTimeout(),
+                unfinished,
+                answers,
+                allAnswers,
+                limits.checkInterval());
     }
 }

@@ -33,10 +33,6 @@ public final class Authenticator {
         this.shard = shard;
     }
 
-    public Optional<PbftMessage> seal(ReplicaId from, ActorAddress to, Payload payload) {
-        return seal(from, to, Encoded.of(payload));
-    }
-
     public Optional<PbftMessage> seal(ReplicaId from, ActorAddress to, Encoded payload) {
         return keys.mac(to.node(), covered(from, to.replica(), payload.digest()))
                 .map(mac -> new PbftMessage(payload.body(), mac));

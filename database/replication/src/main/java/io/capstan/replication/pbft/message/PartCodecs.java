@@ -13,8 +13,6 @@ import io.capstan.core.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 
 /// Encodes the parts of payloads, which a replica's hard state has too. Reading limits every number
 /// and size, so that a liar can neither make a sum overflow nor fill the receiver's memory.
@@ -25,16 +23,18 @@ public final class PartCodecs {
     private static final long MAX_NUMBER = 1L << 60;
 
     public static final Codec<Bytes> DIGEST =
-            of((digest, out) -> out.raw(digest), in -> Bytes.wrap(in.raw(Digests.BYTES).toArray()));
+            Codec.of(
+                    (digest, out) -> out.raw(digest),
+                    in -> Bytes.wrap(in.raw(Digests.BYTES).toArray()));
 
     public static final Codec<Chain> CHAIN =
-            of(
+            Codec.of(
                     (chain, out) ->
                             ListCodec.write(chain.digests(), DIGEST, out.varint(chain.first())),
                     in -> new Chain(number(in), list(in, DIGEST)));
 
     public static final Codec<SlotVote> VOTE =
-            of(
+            Codec.of(
                     (vote, out) ->
                             out.varint(vote.sequence())
                                     .varint(vote.view())
@@ -43,7 +43,7 @@ public final class PartCodecs {
                     in -> new SlotVote(number(in), number(in), DIGEST.read(in), DIGEST.read(in)));
 
     public static final Codec<Checkpoint> CHECKPOINT =
-            of(
+            Codec.of(
                     (at, out) ->
                             out.varint(at.sequence())
                                     .raw(at.digest())
@@ -58,23 +58,10 @@ public final class PartCodecs {
                                     stamp(in),
                                     number(in)));
 
-    public static final Codec<Batch> BATCH = of(PartCodecs::writeBatch, PartCodecs::readBatch);
+    public static final Codec<Batch> BATCH =
+            Codec.of(PartCodecs::writeBatch, PartCodecs::readBatch);
 
     private PartCodecs() {}
-
-    static <T> Codec<T> of(BiConsumer<T, WireWriter> writer, Function<WireReader, T> reader) {
-        return new Codec<>() {
-            @Override
-            public void write(T value, WireWriter out) {
-                writer.accept(value, out);
-            }
-
-            @Override
-            public T read(WireReader in) {
-                return reader.apply(in);
-            }
-        };
-    }
 
     private static void writeBatch(Batch batch, WireWriter out) {
         out.varint(batch.sequence())

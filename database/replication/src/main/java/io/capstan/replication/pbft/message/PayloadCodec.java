@@ -48,7 +48,7 @@ public enum PayloadCodec implements Codec<Payload> {
     private static final int MAX_VIEW_CHANGE_BYTES = 256 << 10;
 
     private static final Codec<ViewChange> VIEW_CHANGES =
-            PartCodecs.of(PayloadCodec::writeViewChange, PayloadCodec::readViewChange);
+            Codec.of(PayloadCodec::writeViewChange, PayloadCodec::readViewChange);
 
     @Override
     public void write(Payload value, WireWriter out) {

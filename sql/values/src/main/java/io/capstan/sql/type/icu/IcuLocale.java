@@ -52,10 +52,6 @@ public final class IcuLocale {
         return tag;
     }
 
-    public String version() {
-        return collator.getVersion().getMajor() + "." + collator.getVersion().getMinor();
-    }
-
     /// Ends with the byte 0, and has no other.
     public Bytes sortKey(String text) {
         CollationKey key = collator.getCollationKey(text);

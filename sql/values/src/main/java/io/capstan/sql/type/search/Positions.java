@@ -48,10 +48,4 @@ public final class Positions {
         }
         return Arrays.copyOf(sorted, count);
     }
-
-    public static int[] concat(int[] first, int[] second) {
-        int[] both = Arrays.copyOf(first, first.length + second.length);
-        System.arraycopy(second, 0, both, first.length, second.length);
-        return both;
-    }
 }
