@@ -3,7 +3,7 @@
 #   scripts/bench/beside-postgres.sh [OPTION...] [SCALE [SECONDS [ROUNDS [WARM_SECONDS]]]]     10, 10, 3 and 30 by default
 #     --only WORK,...    of select-only, tpcb-like, sysbench, orders, large, analytic, plpgsql, trigger and load (all); see sql/works.sh
 #     --nodes 1|3        only one node, or only three (both)
-#     --memory MIB       for each server (2048)
+#     --memory MIB       for each server (2048); with `default`, both systems keep their default settings
 # Three nodes run beside PostgreSQL with two replicas, whose commits wait for one of them. Capstan's clients use the node that
 # leads the data. PostgreSQL has all the memory for its buffers; a node has half for its heap, and half for its block cache.
 # PROFILES=DIR adds a round of each work under the flight recorder, and leaves its hottest methods there.
@@ -21,6 +21,7 @@ while [[ ${1:-} = -* ]]; do
     case "$1 ${2:-}" in
         "--only "?*) works=${2//,/ } ;;
         "--nodes "[13]) clusters=$2 ;;
+        "--memory default") memory=default ;;
         "--memory "*) number "$1" "${2:-}" 512 999999 && memory=$2 ;;
         *) usage "'$1 ${2:-}' is no option" ;;
     esac
@@ -33,11 +34,16 @@ for name in scale seconds rounds warm; do number "${name^^}" "${!name}" 1 9999; 
 declare -A url=()
 
 start_both() { # NODES
-    local half=$((memory / 2))m
-    postgres_buffers=${memory}MB start_postgres
-    [ "$1" = 1 ] || postgres_buffers=${memory}MB add_replicas
+    local postgres_buffers=128MB postgres_work_memory=4MB
+    if [ "$memory" != default ]; then
+        postgres_buffers=${memory}MB postgres_work_memory=64MB
+        local -x CAPSTAN_JAVA_OPTS=${CAPSTAN_JAVA_OPTS:--Xms$((memory / 2))m -Xmx$((memory / 2))m}
+        local -x CAPSTAN_STORAGE_BLOCK_CACHE=$((memory / 2))MiB
+    fi
+    start_postgres
+    [ "$1" = 1 ] || add_replicas
     servers='' background='' pid=()
-    founders=$1 CAPSTAN_JAVA_OPTS=${CAPSTAN_JAVA_OPTS:--Xms$half -Xmx$half} CAPSTAN_STORAGE_BLOCK_CACHE=$((memory / 2))MiB begin_cluster
+    founders=$1 begin_cluster
     query "$(sql_url 1)" '' # the first connection creates the database
     leader=$(leader_of sql.capstan)
     url=([PostgreSQL]=$postgres_url [Capstan]=$(sql_url "$leader"))

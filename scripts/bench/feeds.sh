@@ -31,6 +31,6 @@ delays=''
 for round in $(seq "${option[rounds]}"); do
     if ((round % 2)); then measure none && measure follows; else measure follows && measure none; fi
 done
-report puts/s 0.85
+report puts/s
 echo "From the start of a put to its delivery, p99 of each round in ms:$delays"
 stolen

@@ -7,12 +7,12 @@ BEGIN { FS = "\t" }
 }
 
 END {
-    printf "| case | %s, median | all rounds | ratio | budget |\n", unit
-    print "| --- | --- | --- | --- | --- |"
+    printf "| case | %s, median | all rounds | ratio |\n", unit
+    print "| --- | --- | --- | --- |"
     for (c = 1; c <= cases; c++) {
         values = figures[case_at[c]]
         middle = median(values)
-        printf "| %s | %s |%s | %.2f | %s |\n", case_at[c], (middle < 1000 ? sprintf("%.2f", middle) : thousands(middle)),
-            values, ratio(values, figures[case_at[1]]), (c > 1 ? budget : "")
+        printf "| %s | %s |%s | %.2f |\n", case_at[c], (middle < 1000 ? sprintf("%.2f", middle) : thousands(middle)),
+            values, ratio(values, figures[case_at[1]])
     }
 }

@@ -3,7 +3,7 @@
 #   read_options ARGUMENT...    overwrites the defaults
 #   record CASE FIGURE          notes the figure of one round
 #   alternate BASE OTHER        records what the caller's `measure CASE` prints; every second round reverses the order
-#   report UNIT BUDGET          a table of the cases, with the median of the rounds' ratios to the first case
+#   report UNIT                 a table of the cases, with the median of the rounds' ratios to the first case
 #   await_balance               waits until the balancer has nothing left to do
 #   leaders TABLE               how many of the table's shards each node leads
 
@@ -38,7 +38,7 @@ alternate() {
 }
 
 report() {
-    awk -v unit="$1" -v budget="$2" -f "$here/statistics.awk" -f "$here/rounds.awk" "$work/figures"
+    awk -v unit="$1" -f "$here/statistics.awk" -f "$here/rounds.awk" "$work/figures"
     echo
 }
 

@@ -35,6 +35,6 @@ on 1 table create many --shards "${option[shards]}" --deadline 60 >/dev/null
 await_readiness
 await_balance
 measure_rounds "${option[shards]} shards"
-report "% of a core, the busiest node" 'under 5 % of a core'
+report "% of a core, the busiest node"
 echo "The shards are led by $(leaders many)."
 stolen

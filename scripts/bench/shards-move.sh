@@ -66,6 +66,6 @@ founders=4 begin_measured
 on 1 cluster set splitting=off balancing=off >/dev/null
 machine
 for round in $(seq "${option[rounds]}"); do run_round "moved$round"; done
-report 'p99 ms' 'at most 3'
+report 'p99 ms'
 echo "${option[in-flight]} in flight at the leader, ${option[keys]} keys."
 stolen

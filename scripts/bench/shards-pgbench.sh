@@ -43,6 +43,6 @@ for database in whole split; do measure "$database" "${option[warm]}" >/dev/null
 machine
 alternate whole split
 for database in whole split; do check_balances "$(url "$database")" >&2; done
-report transactions/s 'at least 0.6'
+report transactions/s
 echo "${option[scale]} branches, ${option[clients]} clients; the shards of 'split' are led by $(leaders sql.split)."
 stolen

@@ -30,6 +30,6 @@ for table in one many; do measure "$table" >/dev/null; done # the nodes compile
 
 machine
 alternate one many
-report puts/s 'at least 0.8'
+report puts/s
 echo "'many' has ${option[shards]} shards, led by $(leaders many); ${option[in-flight]} in flight, ${option[keys]} keys."
 stolen
