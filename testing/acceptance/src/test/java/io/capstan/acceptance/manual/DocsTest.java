@@ -25,7 +25,7 @@ import picocli.CommandLine;
 /// Checks that every command in the documentation exists. Each line of a fenced `sh` block is split
 /// like in a shell: a `capstan` command must parse, so that removed commands and options fail here;
 /// a script must exist and accept its argument; and every link must have a target, with its anchor.
-/// What the commands do is covered by their own tests.
+/// [ExamplesIT] runs examples.
 class DocsTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```sh\\n(.*?)^ *```$");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
@@ -155,7 +155,7 @@ class DocsTest {
         }
     }
 
-    private static Stream<Path> pages() throws IOException {
+    static Stream<Path> pages() throws IOException {
         var pages =
                 new ArrayList<>(
                         List.of(
@@ -183,7 +183,7 @@ class DocsTest {
                 .filter(command -> !command.isEmpty());
     }
 
-    private static List<String> words(String command) {
+    static List<String> words(String command) {
         var words = new ArrayList<String>();
         Matcher word =
                 Pattern.compile("'([^']*)'|\"([^\"]*)\"|([^\\s'\"]+)")
@@ -219,7 +219,7 @@ class DocsTest {
                 .toList();
     }
 
-    private static String text(Path page) {
+    static String text(Path page) {
         try {
             return Files.readString(page);
         } catch (IOException e) {
