@@ -33,7 +33,6 @@ import io.capstan.server.admin.PeerHttp;
 import io.capstan.server.bootstrap.BootstrapRunner;
 import io.capstan.server.bootstrap.JoinVerifier;
 import io.capstan.server.gateway.NodeGateways;
-import io.capstan.server.listener.Listener;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.ReaderThreads;
 import io.capstan.server.port.SystemClock;
@@ -52,11 +51,12 @@ import io.capstan.server.port.store.BufferedStore;
 import io.capstan.server.port.store.RocksStore;
 import io.capstan.server.postgres.ClusterSessions;
 import io.capstan.server.postgres.NodeSessions;
+import io.capstan.server.postgres.NodeSql;
 import io.capstan.server.postgres.PeerSessions;
-import io.capstan.server.postgres.PostgresProtocol;
 import io.capstan.server.postgres.SessionPages;
 import io.capstan.server.saga.NodeSagas;
 import io.capstan.server.security.NodeSecurity;
+import io.capstan.server.service.NodeService;
 import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.serving.cluster.GatewayKind;
@@ -110,8 +110,12 @@ public final class NodeRunner implements AutoCloseable {
     private final NodeSagas sagas;
     private final NodeGateways gateways;
 
-    /// Opened last, so that clients with several hosts pass over a node that is not ready.
-    private volatile Optional<Listener> sqlPort = Optional.empty();
+    private final NodeSql sql;
+
+    /// In the order in which they start and drain.
+    private final List<NodeService> services;
+
+    private volatile boolean hasStartedServices;
 
     /// Starts the node. When this returns, the node belongs to a cluster, has recovered and
     /// listens. It may wait for other founding nodes. Throws a [io.capstan.server.port.PortFailure]
@@ -239,16 +243,16 @@ public final class NodeRunner implements AutoCloseable {
             Address advertised = Address.parse(settings.host().address());
             LocalNode local = sockets.listenLocally(advertised, inbox, loop.requestPort(host));
             sqlSessions =
-                    register(
-                            new ClusterSessions(
-                                    local,
-                                    security,
-                                    settings.sql(),
-                                    memory,
-                                    new TemporaryFolder(
-                                            settings.data(), settings.sql().temporaryBytes()),
-                                    openSessions,
-                                    new PeerSessions(this::status, new PeerHttp(security))));
+                    new ClusterSessions(
+                            local,
+                            security,
+                            settings.sql(),
+                            memory,
+                            new TemporaryFolder(settings.data(), settings.sql().temporaryBytes()),
+                            openSessions,
+                            new PeerSessions(this::status, new PeerHttp(security)));
+            var sqlPort = settings.sql().listener().within(memory);
+            sql = register(new NodeSql(sqlSessions, sqlPort, security, telemetry));
             admin.mountBalance(() -> loop.query(host, Host::balance));
             admin.mountSessions(new SessionPages(openSessions, security.isPresent())::handle);
             telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
@@ -268,7 +272,8 @@ public final class NodeRunner implements AutoCloseable {
                             new NodeGateways(
                                     settings.gateways(), host, local, security, telemetry));
             host.passSagaRequestsTo(this::answerSagaRequest);
-            metrics.registerSagas(sagas::counts, sagas::openBreakers);
+            services = List.of(gateways, sql, sagas);
+            services.forEach(service -> service.registerMetrics(metrics));
             joinVerifier.ifPresent(JoinVerifier::verify);
             loop.start(
                     host,
@@ -294,11 +299,8 @@ public final class NodeRunner implements AutoCloseable {
             LockSupport.parkNanos(this, POLL_NANOS);
         }
         folder.markAsOriginal();
-        if (sqlPort.isEmpty()) {
-            gateways.open(loops);
-            openSqlPort();
-            sagas.start();
-        }
+        if (!hasStartedServices) services.forEach(service -> service.start(loops));
+        hasStartedServices = true;
         admin.markStarted();
         telemetry.logReady();
     }
@@ -331,22 +333,9 @@ public final class NodeRunner implements AutoCloseable {
                 });
     }
 
-    private void openSqlPort() {
-        Listener port =
-                Listener.open(
-                        settings.sql().listener().within(host.memory()),
-                        new PostgresProtocol(sqlSessions),
-                        loops,
-                        telemetry,
-                        security);
-        sqlPort = Optional.of(port);
-        telemetry.metrics().registerConnections("sql", port, Listener::connections);
-        telemetry.metrics().registerSqlThreads(port::busyThreads, port::waitingRequests);
-    }
-
     /// Where the node listens for PostgreSQL clients, once it is ready.
     public InetSocketAddress sqlAddress() {
-        return sqlPort.orElseThrow().address();
+        return sql.address();
     }
 
     /// Where its gateways listen, once it is ready.
@@ -512,9 +501,7 @@ public final class NodeRunner implements AutoCloseable {
     public void drain() {
         admin.markStopping();
         telemetry.logStopping();
-        gateways.close();
-        sqlPort.ifPresent(Listener::close);
-        sagas.close();
+        services.forEach(NodeService::drain);
         long until = System.nanoTime() + MAX_DRAIN.toNanos();
         try {
             loop.query(
@@ -559,10 +546,7 @@ public final class NodeRunner implements AutoCloseable {
     }
 
     private void stopLoop() {
-        gateways.close();
-        // Sessions need the loop to roll back.
-        sqlPort.ifPresent(Listener::close);
-        sagas.close();
+        services.forEach(NodeService::drain);
         if (!loop.ended().isDone()) loop.stop();
         loop.ended().exceptionally(_ -> null).join();
     }

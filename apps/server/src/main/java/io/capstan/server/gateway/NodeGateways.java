@@ -11,6 +11,7 @@ import io.capstan.server.listener.Listener;
 import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
+import io.capstan.server.service.NodeService;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.InsecureUsers;
@@ -29,7 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The gateways of one node, each on a port of the listener. A port refuses its clients until the
 /// cluster's version has gateways; it needs no restart then.
-public final class NodeGateways implements AutoCloseable {
+public final class NodeGateways implements NodeService {
     /// A new cluster raises its version soon after it has formed. Its nodes wait so long for that.
     private static final Duration START_PATIENCE = Duration.ofSeconds(10);
 
@@ -59,8 +60,8 @@ public final class NodeGateways implements AutoCloseable {
         shared = new GatewayHost(host, SecureUsers.portAs(Caller.INTERNAL, security, local), loop);
     }
 
-    /// Starts to listen. Throws a [io.capstan.server.port.PortFailure] if an address is taken.
-    public void open(EventLoops loops) {
+    @Override
+    public void start(EventLoops loops) {
         settings.addresses()
                 .forEach((kind, at) -> {
                     var port =
@@ -91,7 +92,7 @@ public final class NodeGateways implements AutoCloseable {
             shared.start(
                     advertised,
                     () -> {
-                        ports.forEach(this::start);
+                        ports.forEach(this::startGateway);
                         started.complete(true);
                     });
             Catalog catalog = host.knowledge().catalog();
@@ -112,7 +113,7 @@ public final class NodeGateways implements AutoCloseable {
         return resolved.isUnresolved() ? named : GatewayPort.print(resolved);
     }
 
-    private void start(GatewayKind kind, GatewayPort port) {
+    private void startGateway(GatewayKind kind, GatewayPort port) {
         Users users =
                 security.isPresent()
                         ? new SecureUsers(kind, security.get(), local, host.id(), loop)
@@ -135,7 +136,7 @@ public final class NodeGateways implements AutoCloseable {
 
     /// Ends streams, gives requests a moment to finish, and closes the ports. Not for the loop.
     @Override
-    public void close() {
+    public void drain() {
         if (isClosed.getAndSet(true)) return;
         listeners.values().forEach(Listener::beginClosing);
         ports.values().forEach(port -> loop.execute(port::stop));

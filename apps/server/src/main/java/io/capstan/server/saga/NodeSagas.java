@@ -11,15 +11,17 @@ import io.capstan.core.request.Request;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.kernel.memory.MemoryAccount;
 import io.capstan.kernel.memory.NodeMemory;
-import io.capstan.saga.engine.SagaCounts;
 import io.capstan.saga.engine.SagaEngine;
 import io.capstan.saga.engine.port.SagaPorts;
 import io.capstan.saga.engine.port.SqlSessions;
 import io.capstan.saga.http.AllowedHosts;
 import io.capstan.saga.http.JdkHttpCaller;
+import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.postgres.ClusterSessions;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
+import io.capstan.server.service.NodeService;
+import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.sql.api.OpenSessionRequest;
 import java.util.Collection;
 import java.util.Optional;
@@ -30,7 +32,7 @@ import java.util.function.Consumer;
 
 /// The sagas of one node: gives the engine its threads, HTTP calls, SQL sessions and grants, and
 /// takes the clients' requests off the host's thread.
-public final class NodeSagas implements AutoCloseable {
+public final class NodeSagas implements NodeService {
     /// Requests that are being answered; a further one is refused with `CAP-1103`.
     private static final int MAX_REQUESTS = 1_024;
 
@@ -79,8 +81,8 @@ public final class NodeSagas implements AutoCloseable {
                         () -> TraceContext.NONE);
     }
 
-    /// Begins to run sagas. Call it once the node serves.
-    public synchronized void start() {
+    @Override
+    public synchronized void start(EventLoops loops) {
         if (!threads.isShutdown()) engine.start();
     }
 
@@ -128,17 +130,14 @@ public final class NodeSagas implements AutoCloseable {
         }
     }
 
-    public SagaCounts counts() {
-        return engine.counts();
-    }
-
-    public long openBreakers() {
-        return http.openBreakers();
+    @Override
+    public void registerMetrics(NodeMetrics metrics) {
+        metrics.registerSagas(engine::counts, http::openBreakers);
     }
 
     /// Other nodes take over the sagas that this one runs.
     @Override
-    public synchronized void close() {
+    public synchronized void drain() {
         if (threads.isShutdown()) return;
         engine.close();
         http.close();
