@@ -54,7 +54,7 @@ public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
         return request.recover(RequestFailure.class, why -> Promise.failed(error(why.outcome())));
     }
 
-    static <T> Promise<T> reading(Promise<T> request) {
+    private static <T> Promise<T> reading(Promise<T> request) {
         return request.recover(
                 RequestFailure.class,
                 why -> {

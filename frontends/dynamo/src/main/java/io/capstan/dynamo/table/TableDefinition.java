@@ -7,6 +7,7 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.dynamo.value.ValueCodec;
 import io.capstan.json.Json;
 import io.capstan.json.JsonText;
+import io.capstan.serving.store.Definition;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -28,16 +29,10 @@ public record TableDefinition(
         Progress progress,
         List<ChangeStream> streams,
         SortedMap<String, String> tags,
-        Json.Obj settings) {
+        Json.Obj settings)
+        implements Definition<TableDefinition> {
     private static final int VERSION = 1;
     private static final String PREFIX = "dynamodb.";
-
-    /// The position of each is stored.
-    public enum State {
-        CREATING,
-        ACTIVE,
-        DELETING
-    }
 
     /// How far the last change has come.
     ///
@@ -129,6 +124,16 @@ public record TableDefinition(
                 && !progress.rebuild().isRunning();
     }
 
+    @Override
+    public long incarnation() {
+        return rules.incarnation();
+    }
+
+    public TableDefinition withInstalled(long revision) {
+        return with(progress.withInstalled(revision));
+    }
+
+    @Override
     public TableDefinition with(State changed) {
         return new TableDefinition(
                 name, changed, createdMillis, rules, progress, streams, tags, settings);
@@ -162,6 +167,7 @@ public record TableDefinition(
                 name, state, createdMillis, rules, progress, streams, tags, changed);
     }
 
+    @Override
     public Bytes encode() {
         WireWriter out =
                 ValueCodec.writeChoice(new WireWriter().u8(VERSION).text(name), state)
