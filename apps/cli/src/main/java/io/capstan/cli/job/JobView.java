@@ -1,5 +1,6 @@
 package io.capstan.cli.job;
 
+import io.capstan.core.catalog.JobKeys;
 import io.capstan.cli.common.TextTable;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.ClusterJobs;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 /// A job as the commands show it, whatever row of the catalog it comes from.
 ///
 /// `id`: a number, or `alter-TABLE` for the change of a policy, which has none. `progress`: in
-/// words; may be empty. `record`: present for the jobs that can be paused and cancelled.
+/// words; may be empty. `record`: absent for removals, alterations and sagas.
 public record JobView(
         String id,
         String kind,
@@ -38,7 +39,8 @@ public record JobView(
     public static List<JobView> all(ClusterCatalog catalog) {
         RemovalFormatter removals = RemovalFormatter.of(catalog);
         SortedMap<Long, JobView> numbered = new TreeMap<>();
-        for (JobEntry job : removals.jobs()) numbered.put(job.id(), of(job, removals));
+        List<Long> paused = JobKeys.idsUnder(JobKeys.PAUSED, catalog.rows(JobKeys.PAUSED));
+        for (JobEntry job : removals.jobs()) numbered.put(job.id(), of(job, paused.contains(job.id()), removals));
         for (Job job : ClusterJobs.all(catalog)) numbered.put(job.id(), of(job));
         return Stream.concat(numbered.values().stream(), alterations(catalog)).toList();
     }
@@ -49,15 +51,15 @@ public record JobView(
                 job.kind(),
                 job.description(),
                 job.state(),
-                job.total() == 0 ? "" : job.done() + " of " + job.total(),
+                job.total() > 0 ? job.done() + " of " + job.total() : job.done() > 0 ? job.done() + " so far" : "",
                 job.detail(),
                 Optional.of(job));
     }
 
-    private static JobView of(JobEntry job, RemovalFormatter removals) {
+    private static JobView of(JobEntry job, boolean isPaused, RemovalFormatter removals) {
         Job.State state =
                 switch (job.state()) {
-                    case RUNNING -> Job.State.RUNNING;
+                    case RUNNING -> isPaused ? Job.State.PAUSED : Job.State.RUNNING;
                     case DONE -> Job.State.DONE;
                     case FAILED -> Job.State.FAILED;
                 };
@@ -94,7 +96,7 @@ public record JobView(
     }
 
     boolean hasEnded() {
-        return record.map(Job::hasEnded).orElse(state != Job.State.RUNNING);
+        return record.map(Job::hasEnded).orElse(state != Job.State.RUNNING && !isOpenRemoval());
     }
 
     boolean isAutomatic() {
@@ -156,15 +158,19 @@ public record JobView(
         record.ifPresent(job ->
                 json.put("needsDecision", job.needsDecision())
                         .put("done", job.done())
-                        .put("left", job.total() - job.done())
+                        .put("left", Math.max(0, job.total() - job.done()))
                         .put("shards", job.shards().stream().map(ShardId::value).toList())
                         .put("started", instant(job.started()))
                         .put("updated", instant(job.updated())));
         return json;
     }
 
+    private boolean isOpenRemoval() {
+        return List.of("remove", "replace").contains(kind) && (state == Job.State.RUNNING || state == Job.State.PAUSED);
+    }
+
     private boolean canStop() {
-        return record.filter(job -> job.cancellable() && !job.hasEnded() && !job.isUndoing())
+        return isOpenRemoval() || record.filter(job -> job.cancellable() && !job.hasEnded() && !job.isUndoing())
                 .isPresent();
     }
 

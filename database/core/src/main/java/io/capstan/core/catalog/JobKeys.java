@@ -16,6 +16,7 @@ import java.util.SortedMap;
 /// | `task/` id in eight bytes | a [Job] |
 /// | `claim/` shard id in eight bytes | the id of the job that is changing the shard, eight bytes |
 /// | `drained/` node id in eight bytes | empty; the row exists if the node must hold no replicas |
+/// | `paused/` id in eight bytes | empty; the row exists while this [JobEntry] is paused |
 /// | `growing/` table id in eight bytes | empty; the table gets three replicas with the system group |
 /// | `setting/` name | the value of a [ClusterSetting], as text |
 @Internal
@@ -23,6 +24,7 @@ public final class JobKeys {
     public static final Bytes JOBS = Bytes.utf8("task/");
     public static final Bytes CLAIMS = Bytes.utf8("claim/");
     public static final Bytes DRAINED = Bytes.utf8("drained/");
+    public static final Bytes PAUSED = Bytes.utf8("paused/");
     public static final Bytes GROWING = DeclaredReplicas.DEFAULT_PREFIX;
     public static final Bytes SETTINGS = Bytes.utf8("setting/");
 
@@ -38,6 +40,10 @@ public final class JobKeys {
 
     public static Bytes drained(NodeId node) {
         return DRAINED.concat(Bytes.ofLong(node.value()));
+    }
+
+    public static Bytes paused(long removal) {
+        return PAUSED.concat(Bytes.ofLong(removal));
     }
 
     public static Bytes growing(TableId table) {

@@ -145,7 +145,11 @@ public enum Feature {
     FRESH_SNAPSHOTS(14),
     /// The row by which schema changes of SQL's tables run side by side. An older node would not
     /// wait for them.
-    PARALLEL_SCHEMA_CHANGES(14);
+    PARALLEL_SCHEMA_CHANGES(14),
+
+    /// Removals of nodes that start moves and can be paused, and the jobs of front ends. An older
+    /// node would fail those moves, and ignore a pause.
+    MORE_JOBS(14);
 
     private final int since;
 

@@ -1,5 +1,6 @@
 package io.capstan.node.control;
 
+import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.ClusterSettings;
@@ -218,8 +219,10 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
                             SystemTableRequests.unchanged(catalog, CatalogKeys.job(before.id())));
                     mutations.add(put(before.withState(State.FAILED, "replaced by job " + id)));
                 });
-        expiredJobs(catalog)
-                .forEach(old -> mutations.add(new Mutation.Delete(CatalogKeys.job(old.id()))));
+        for (JobEntry old : expiredJobs(catalog)) {
+            mutations.add(new Mutation.Delete(CatalogKeys.job(old.id())));
+            mutations.add(new Mutation.Delete(JobKeys.paused(old.id())));
+        }
         return new JobCreation(job, conditions, mutations);
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.node.control;
 
+import io.capstan.core.format.Feature;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.catalog.CatalogKeys;
@@ -62,13 +63,8 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
     private ClusterOperation control(ControlJob request) {
         long id = request.id();
         List<Bytes> read = List.of(JobKeys.job(id), CatalogKeys.job(id));
-        if (catalog.row(CatalogKeys.job(id)).isPresent())
-            return refuse(
-                    read,
-                    ErrorCode.MALFORMED,
-                    "job "
-                            + id
-                            + " removes a node, which cannot be paused or cancelled; to empty a node in a way that can, use capstan node drain");
+        for (JobEntry removal : catalog.jobs())
+            if (removal.id() == id) return control(removal, request.action());
         Job job = Jobs.byId(catalog, id).orElse(null);
         if (job == null)
             return refuse(
@@ -105,6 +101,28 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
         // A copy that stops must not keep its table's writers waiting.
         copy.ifPresent(its -> mutations.add(its.at(TableCopy.Stage.COPYING).put()));
         return answer(next, mutations, copy.map(TableCopy::key).stream().toList());
+    }
+
+    /// A [JobEntry] is public, and has no states for this: a cancelled removal has failed.
+    private ClusterOperation control(JobEntry removal, ControlJob.Action action) {
+        long id = removal.id();
+        List<Bytes> read = List.of(CatalogKeys.job(id));
+        var early = catalog.versionRefusal(Feature.MORE_JOBS, "stopping the removal of a node");
+        if (early.isPresent()) return refuse(read, early.get().code(), early.get().message());
+        JobEntry next =
+                switch (action) {
+                    case PAUSE -> removal.withState(JobEntry.State.RUNNING, "to continue, run: capstan job resume " + id);
+                    case RESUME -> removal.withState(JobEntry.State.RUNNING, "");
+                    case CANCEL -> removal.withState(JobEntry.State.FAILED, "cancelled");
+                };
+        if (!removal.isRunning() && !removal.equals(next))
+            return refuse(read, ErrorCode.MALFORMED, "job " + id + " has ended already; see capstan job show " + id);
+        boolean pauses = action == ControlJob.Action.PAUSE;
+        Mutation mark = pauses ? new Mutation.Put(JobKeys.paused(id), Bytes.EMPTY) : new Mutation.Delete(JobKeys.paused(id));
+        String description = "remove " + catalog.nameOf(removal.work().node());
+        Job shown = new NewJob("remove", description, List.of(), Bytes.EMPTY, false).started(id, now.hybrid());
+        if (pauses) shown = shown.withState(Job.State.PAUSED);
+        return answer(next.isRunning() ? shown : shown.cancelled(), List.of(JobCreation.put(next), mark), read);
     }
 
     private ClusterOperation onShard(

@@ -178,8 +178,7 @@ final class JobSteps {
             if (source.isOn(catalog)) proposed.addAll(source.propose(context));
         JobStart.ofPossible(catalog, turn.now(), proposed)
                 .ifPresent(start ->
-                        writes.write(
-                                turn, CatalogKeys.NEXT_JOB, start.conditions(), start.mutations()));
+                        writes.start(turn, start));
     }
 
     /// Returns whether the call was a job's step.

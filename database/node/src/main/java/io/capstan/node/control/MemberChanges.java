@@ -1,5 +1,6 @@
 package io.capstan.node.control;
 
+import io.capstan.node.control.job.ReplicaMove;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -26,9 +27,7 @@ final class MemberChanges {
     /// and the cluster must go on serving. The others wait.
     static final int MAX_MOVES = 4;
 
-    /// After so many failed changes of a shard whose new replica existed, that replica is replaced
-    /// by one with another id.
-    private static final int MAX_FAILED_MOVES = 3;
+    
 
     private record PendingMove(ShardId shard, boolean replicaExists) {}
 
@@ -81,7 +80,7 @@ final class MemberChanges {
     }
 
     boolean hasFailedTooOften(ShardDescriptor shard) {
-        return failures.getOrDefault(shard.shard(), 0) >= MAX_FAILED_MOVES;
+        return failures.getOrDefault(shard.shard(), 0) >= ReplicaMove.MAX_FAILURES;
     }
 
     void forgetFailures(ShardDescriptor shard) {

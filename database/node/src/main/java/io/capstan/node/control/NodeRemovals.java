@@ -1,5 +1,14 @@
 package io.capstan.node.control;
 
+import java.util.TreeMap;
+import java.util.SortedMap;
+import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.format.Feature;
+import io.capstan.node.control.job.JobContext;
+import io.capstan.node.control.job.NewJob;
+import io.capstan.node.control.job.MoveJob;
+import io.capstan.node.control.job.MovesOffNode.Move;
+import io.capstan.node.control.job.MovesOffNode;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
@@ -26,21 +35,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs the jobs of `node remove` and `node replace`: moves the replicas off the node, shard by
-/// shard, and removes the node once no shard names it. It also moves replicas off a removed node
-/// that a shard still names because of a manual member change or a recovery.
+/// Runs the jobs of `node remove` and `node replace`: a drain ([MovesOffNode]), and a last step that
+/// removes the node. It also empties a removed node that a shard still names because of a manual
+/// member change or a recovery.
+///
+/// Each replica moves in a [MoveJob] if one can run. Otherwise the same change is asked for
+/// directly: below cluster version 14, and where a drain would wait for the lost node for ever.
 ///
 /// Invariant: one change removes the node, completes its job, and prevents its return.
 record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, PendingWrites writes) {
     boolean hasWork() {
-        return catalog.jobs().stream().anyMatch(JobEntry::isRunning)
+        return catalog.jobs().stream().anyMatch(this::isActive)
                 || catalog.removed().stream().anyMatch(node -> hasReplicas(node.id()));
     }
 
+    private boolean isActive(JobEntry job) {
+        return job.isRunning() && catalog.row(JobKeys.paused(job.id())).isEmpty();
+    }
+
     void advance(Turn turn) {
-        for (JobEntry job : List.copyOf(catalog.jobs())) if (job.isRunning()) advance(turn, job);
+        for (JobEntry job : List.copyOf(catalog.jobs())) if (isActive(job)) advance(turn, job);
         for (NodeEntry node : catalog.removed())
-            if (hasReplicas(node.id())) moveReplicasAway(turn, node.id(), Optional.empty(), true);
+            if (hasReplicas(node.id())) drain(turn, new JobEntry(0, new Work.Remove(node.id()), true, State.DONE, ""));
     }
 
     private void advance(Turn turn, JobEntry job) {
@@ -50,7 +66,7 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
             String why = "node " + catalog.nameOf(lost.get()) + " was removed meanwhile";
             write(turn, job.withState(State.FAILED, why), List.of());
         } else if (hasReplicas(work.node())) {
-            String obstacle = moveReplicasAway(turn, work.node(), work.target(), job.nodeLost());
+            String obstacle = drain(turn, job);
             if (!obstacle.equals(job.detail()))
                 write(turn, job.withState(State.RUNNING, obstacle), List.of());
         } else if (!changes.mayAdd(work.node())) {
@@ -63,19 +79,16 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
     }
 
     /// Starts as many moves as allowed. Returns the obstacle, empty for none.
-    ///
-    /// `lost`: if `leaving` is considered dead, do not wait for data that only it has. Otherwise
-    /// the operator decides: they may be starting the node again.
-    private String moveReplicasAway(
-            Turn turn, NodeId leaving, Optional<NodeId> target, boolean lost) {
-        Optional<NodeId> away = target.filter(node -> !nodes.isAlive(node));
+    private String drain(Turn turn, JobEntry job) {
+        NodeId leaving = job.work().node();
+        Optional<NodeId> away = job.work().target().filter(node -> !nodes.isAlive(node));
         if (away.isPresent())
             return "waiting for node " + catalog.nameOf(away.get()) + ", which is not alive";
-        ReplicaPlacement placement = ReplicaPlacement.of(catalog, nodes::isAlive, leaving);
+        SortedMap<NodeId, List<ShardDescriptor>> toMove = new TreeMap<>();
         String obstacle = "";
         for (ShardDescriptor shard : NodeStates.shardsOn(catalog, leaving)) {
             Optional<Job> other = Jobs.on(catalog, shard.shard());
-            if (other.isPresent()) obstacle = waitingFor(other.get());
+            obstacle = other.filter(its -> !isMoveOff(its, leaving)).map(NodeRemovals::waitingFor).orElse(obstacle);
             if (other.isPresent() || changes.isChanging(shard)) continue;
             if (JobCreation.isShrinking(catalog, shard, leaving)) continue;
             boolean leaderless = catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS);
@@ -83,26 +96,28 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
                     leaderless
                             ? ReplicaMove.nodeToMoveFirst(shard, leaving, this::isDead)
                             : leaving;
-            boolean givesUp = isDead(from) && (lost || !from.equals(leaving));
-            boolean handsOver = leaderless && ReplicaMove.isWaitingForSuccessor(shard, from);
-            Optional<NodeId> to =
-                    handsOver
-                            ? Optional.of(from)
-                            : target.filter(node -> !NodeStates.hasVoter(shard, node))
-                                    .filter(node ->
-                                            placement
-                                                    .ruleOf(shard)
-                                                    .allowsMove(
-                                                            NodeStates.voters(shard), from, node))
-                                    .or(() -> placement.of(shard, from));
-            // A spare or a learner is removed even if no other node can take one.
-            if (!NodeStates.hasVoter(shard, leaving)) to = to.or(() -> Optional.of(leaving));
-            if (to.isEmpty())
-                obstacle = "no live node can take a replica of shard " + shard.shard();
-            else if (changes.canChange(shard)) move(turn, shard, from, to.get(), givesUp);
-            if (handsOver && isDead(from) && !givesUp) obstacle = waitingFor(from);
+            if (leaderless && ReplicaMove.isWaitingForSuccessor(shard, from)) {
+                ask(turn, job, from, new Move(shard, from));
+                if (isDead(from) && !givesUp(job, from)) obstacle = waitingFor(from);
+            } else if (leaderless || !shard.configuration().isJoint()) {
+                toMove.computeIfAbsent(from, _ -> new ArrayList<>()).add(shard);
+            }
+        }
+        for (var each : toMove.entrySet()) {
+            String standstill = move(turn, job, each.getKey(), each.getValue());
+            if (obstacle.isEmpty()) obstacle = standstill;
         }
         return obstacle;
+    }
+
+    private static boolean isMoveOff(Job job, NodeId node) {
+        return job.state() == Job.State.RUNNING && job.kind().equals(MoveJob.KIND) && MoveJob.from(job).equals(node);
+    }
+
+    /// Whether to go on without the data that only `from` has. For the job's own node the operator
+    /// decides: they may be starting it again.
+    private boolean givesUp(JobEntry job, NodeId from) {
+        return isDead(from) && (job.nodeLost() || !from.equals(job.work().node()));
     }
 
     /// Nobody watches a removed node any more, and it hands nothing over.
@@ -125,22 +140,35 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
                 + " the command while it is down to continue without it";
     }
 
-    private void move(
-            Turn turn, ShardDescriptor shard, NodeId leaving, NodeId to, boolean givesUp) {
-        boolean alone = catalog.jobs().stream().filter(JobEntry::isRunning).count() <= 1;
+    private String move(Turn turn, JobEntry job, NodeId from, List<ShardDescriptor> shards) {
+        var context = new JobContext(catalog, turn.now(), nodes, Optional.empty(), 0);
+        var plan = MovesOffNode.ofRemoval(context, from, shards, job.work().target());
+        List<NewJob> moves = new ArrayList<>();
+        for (Move move : plan.moves())
+            if (job.isRunning() && canBeJob(from, move)) moves.add(plan.jobOf(move, job.id()));
+            else ask(turn, job, from, move);
+        if (!moves.isEmpty()) writes.start(turn, JobStart.of(catalog, turn.now(), moves));
+        return plan.standstill();
+    }
+
+    private boolean canBeJob(NodeId from, Move move) {
+        ShardDescriptor shard = move.shard();
+        return catalog.clusterVersion() >= Feature.MORE_JOBS.since()
+                && Jobs.unfinished(catalog).size() < Jobs.MAX_UNFINISHED
+                && !shard.configuration().isJoint()
+                && catalog.policyChange(shard.table()).filter(PolicyChange::isRunning).isEmpty()
+                && MoveJob.obstacle(catalog, shard, from, move.to(), nodes::isAlive).isEmpty();
+    }
+
+    private void ask(Turn turn, JobEntry job, NodeId from, Move move) {
+        ShardDescriptor shard = move.shard();
+        NodeId to = move.to();
         boolean hopeless = changes.hasFailedTooOften(shard);
         Optional<AdminOperation.ChangeMembers> change =
                 catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS)
-                        ? ReplicaMove.ofLeaderless(shard, leaving, to, givesUp)
-                        : ReplicaMove.removeLearner(shard, to)
-                                .filter(_ -> hopeless)
-                                .or(() ->
-                                        ReplicaMove.of(
-                                                shard,
-                                                leaving,
-                                                to,
-                                                node -> alone || !nodes.isAlive(node)));
-        if (change.isEmpty()) return;
+                        ? ReplicaMove.ofLeaderless(shard, from, to, givesUp(job, from))
+                        : MoveJob.change(shard, from, to, hopeless, catalog);
+        if (change.isEmpty() || !changes.canChange(shard)) return;
         if (hopeless) changes.forgetFailures(shard);
         changes.ask(turn, shard, change.get(), shard.replicaOn(to).isPresent());
     }

@@ -1,5 +1,6 @@
 package io.capstan.node.control;
 
+import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Condition;
@@ -32,6 +33,10 @@ final class PendingWrites {
         Request call = calls.change(turn.now(), conditions, mutations);
         subjects.put(call.id(), subject);
         turn.out().call(call);
+    }
+
+    void start(Turn turn, JobStart jobs) {
+        write(turn, CatalogKeys.NEXT_JOB, jobs.conditions(), jobs.mutations());
     }
 
     void answered(RequestId call) {

@@ -13,25 +13,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Chooses where the replicas of a node that is being emptied go: to the ring's first node,
-/// clockwise from the shard, that is alive, is not being emptied itself, and has no voter of the
-/// shard yet. Nodes with a spare come last, because the spare would have to be removed. The
-/// [PlacementRule] goes before that order.
+/// Chooses where further replicas and spares go: to the ring's first nodes, clockwise from the
+/// shard, that are alive and not being emptied. The [PlacementRule] goes before that order.
 ///
 /// A pure function of the catalog and of the live nodes, so that another runner of the job makes
 /// the same choice.
 record ReplicaPlacement(
         Catalog catalog, Localities localities, List<NodeId> candidates, HashRing ring) {
-    static ReplicaPlacement of(Catalog catalog, Predicate<NodeId> alive, NodeId leaving) {
-        List<NodeId> places = candidates(catalog, alive, leaving);
+    static ReplicaPlacement of(Catalog catalog, Predicate<NodeId> alive) {
+        List<NodeId> places = candidates(catalog, alive, NodeId.NONE);
         return new ReplicaPlacement(
                 catalog, Localities.in(catalog.rows()), places, HashRing.of(places));
     }
 
-    /// All nodes that can take a new replica.
-    static ReplicaPlacement of(Catalog catalog, Predicate<NodeId> alive) {
-        return of(catalog, alive, NodeId.NONE);
-    }
+    
 
     /// The nodes that can take replicas from `leaving`.
     static List<NodeId> candidates(Catalog catalog, Predicate<NodeId> alive, NodeId leaving) {
@@ -46,16 +41,7 @@ record ReplicaPlacement(
         return new PlacementRule(localities, Directory.placementOf(catalog.rows(), shard));
     }
 
-    /// Empty if no node can take the shard's replica on `from`.
-    Optional<NodeId> of(ShardDescriptor shard, NodeId from) {
-        List<NodeId> free =
-                inOrder(shard).stream().filter(node -> !NodeStates.hasVoter(shard, node)).toList();
-        List<NodeId> without = ruleOf(shard).bestSuccessors(NodeStates.voters(shard), from, free);
-        return without.stream()
-                .filter(node -> shard.replicaOn(node).isEmpty() || shard.holdsRowsOn(node))
-                .findFirst()
-                .or(() -> without.stream().findFirst());
-    }
+    
 
     /// The first node without any replica or spare of the shard.
     Optional<NodeId> nodeWithoutReplica(ShardDescriptor shard) {

@@ -156,9 +156,14 @@ public final class MoveJob implements JobKind {
         Optional<String> failure = failure(job, shard, context);
         if (failure.isPresent()) return JobStep.save(job.failing(failure.get()));
         if (job.step() == OFFERED && !to(job).isNone()) return new JobStep.Wait("");
-        return change(job, shard, catalog)
+        boolean hopeless = servesRemoval(job, catalog) && context.failures() > ReplicaMove.MAX_FAILURES;
+        return change(shard, from(job), to(job), hopeless, catalog)
                 .<JobStep>map(change -> new JobStep.Call(shard, change))
                 .orElseGet(() -> new JobStep.Wait(""));
+    }
+
+    private static boolean servesRemoval(Job job, Catalog catalog) {
+        return job.automatic() && NodeStates.isLeaving(catalog, from(job));
     }
 
     private static boolean hasMoved(Job job, ShardDescriptor shard) {
@@ -170,7 +175,7 @@ public final class MoveJob implements JobKind {
         Catalog catalog = context.catalog();
         // A removal must not wait for this job, which may be waiting for the same dead node.
         Optional<NodeId> leaving = NodeStates.leavingMember(catalog, shard);
-        if (leaving.isPresent())
+        if (leaving.isPresent() && !servesRemoval(job, catalog))
             return Optional.of("node " + catalog.nameOf(leaving.get()) + " is being removed");
         boolean needsSuccessor = NodeStates.hasVoter(shard, from(job));
         if (shard.replicaOn(from(job)).isEmpty() || (to(job).isNone() && needsSuccessor))
@@ -187,15 +192,12 @@ public final class MoveJob implements JobKind {
                                 : Optional.empty());
     }
 
-    /// Empty while a change finishes by itself.
-    private static Optional<ChangeMembers> change(Job job, ShardDescriptor shard, Catalog catalog) {
+    /// Empty while a change finishes by itself. `hopeless`: gives up the learner on `to` first.
+    public static Optional<ChangeMembers> change(ShardDescriptor shard, NodeId from, NodeId to, boolean hopeless, Catalog catalog) {
         if (!catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS))
-            return ReplicaMove.of(
-                    shard, from(job), to(job), node -> !NodeStates.hasVoter(shard, node));
-        boolean waits = shard.configuration().isJoint() && NodeStates.hasVoter(shard, from(job));
-        return waits
-                ? Optional.empty()
-                : ReplicaMove.ofLeaderless(shard, from(job), to(job), false);
+            return ReplicaMove.removeLearner(shard, to).filter(_ -> hopeless).or(() -> ReplicaMove.of(shard, from, to));
+        boolean waits = shard.configuration().isJoint() && NodeStates.hasVoter(shard, from);
+        return waits ? Optional.empty() : ReplicaMove.ofLeaderless(shard, from, to, false);
     }
 
     @Override

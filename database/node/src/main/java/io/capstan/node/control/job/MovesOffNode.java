@@ -19,10 +19,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// Chooses the next moves that empty a node, for a drain or for healing. Each replica goes to the
+/// Chooses the next moves that empty a node, for a drain, a removal or healing. Each replica goes to the
 /// live node that holds the fewest, so that the balancer has little to move afterwards. The
 /// [PlacementRule] goes before that.
-final class MovesOffNode {
+public final class MovesOffNode {
     /// The most moves off one node at once: each fills a replica, and the cluster must go on
     /// serving. The others wait.
     static final int MAX_MOVES = 4;
@@ -30,18 +30,34 @@ final class MovesOffNode {
     /// After a move to a node has failed, that node gets no replica for this time.
     static final Duration AVOID_TARGET = Duration.ofSeconds(30);
 
+    /// `to` is [NodeId#NONE] for a learner or a spare, which needs no successor.
+    public record Move(ShardDescriptor shard, NodeId to) {}
+
     private final JobContext context;
     private final Catalog catalog;
     private final NodeId node;
+    private final boolean isRemoval;
+    private final Optional<NodeId> replacement;
     private final Localities localities;
     private final SortedMap<NodeId, Integer> replicaCounts = new TreeMap<>();
     private final SortedMap<NodeId, Job> recentFailures = new TreeMap<>();
-    private final List<NewJob> moves = new ArrayList<>();
+    private final List<Move> moves = new ArrayList<>();
     private final List<Obstacle> obstacles = new ArrayList<>();
     private int running;
 
     /// `shards`: those that are to leave the node.
     MovesOffNode(JobContext context, NodeId node, List<ShardDescriptor> shards) {
+        this(context, node, shards, false, Optional.empty());
+    }
+
+    /// `replacement` gets every replica that it can take.
+    public static MovesOffNode ofRemoval(JobContext context, NodeId node, List<ShardDescriptor> shards, Optional<NodeId> replacement) {
+        return new MovesOffNode(context, node, shards, true, replacement);
+    }
+
+    private MovesOffNode(JobContext context, NodeId node, List<ShardDescriptor> shards, boolean isRemoval, Optional<NodeId> replacement) {
+        this.isRemoval = isRemoval;
+        this.replacement = replacement;
         this.context = context;
         catalog = context.catalog();
         this.node = node;
@@ -55,9 +71,17 @@ final class MovesOffNode {
         shards.forEach(this::plan);
     }
 
-    /// Whether a move is in progress or can start.
-    private boolean isMoving() {
-        return running > 0 || !moves.isEmpty();
+    public List<Move> moves() {
+        return moves;
+    }
+
+    /// Why nothing moves; empty if a move is in progress or can start.
+    public String standstill() {
+        return standstill(Obstacle::text);
+    }
+
+    private String standstill(Function<Obstacle, String> describe) {
+        return running > 0 || !moves.isEmpty() ? "" : obstacle().map(describe).orElse("");
     }
 
     /// The most serious obstacle of any shard.
@@ -67,13 +91,17 @@ final class MovesOffNode {
 
     /// Starts the moves, and stores the progress of the job that has `left` shards to move.
     JobStep step(Job job, int left, Function<Obstacle, String> describe) {
-        String detail = isMoving() ? "" : obstacle().map(describe).orElse("");
+        String detail = standstill(describe);
         long total = Math.max(job.total(), job.done() + left);
         Job next = job.withProgress(total - left, total).withDetail(detail);
         if (!moves.isEmpty())
             return new JobStep.Start(
-                    next, moves.stream().map(move -> move.because("for job " + job.id())).toList());
+                    next, moves.stream().map(move -> jobOf(move, job.id())).toList());
         return next.equals(job) ? new JobStep.Wait(detail) : JobStep.save(next);
+    }
+
+    public NewJob jobOf(Move move, long parent) {
+        return MoveJob.of(catalog, move.shard, node, move.to, true).because("for job " + parent);
     }
 
     private void note(Job move) {
@@ -98,9 +126,13 @@ final class MovesOffNode {
                                         && rule.allowsMove(NodeStates.voters(shard), node, other))
                         .toList();
         int before = obstacles.size();
-        HandOver.obstacle(catalog, shard, node, context::isAlive).ifPresent(obstacles::add);
-        otherChange(shard).ifPresent(obstacles::add);
-        if (needsSuccessor && free.isEmpty() && !shard.configuration().isJoint())
+        // A removal is the way out of these obstacles, so it does not wait for them.
+        
+        if (!isRemoval) {
+            HandOver.obstacle(catalog, shard, node, context::isAlive).ifPresent(obstacles::add);
+            otherChange(shard).ifPresent(obstacles::add);
+        }
+        if (needsSuccessor && free.isEmpty() && (isRemoval || !shard.configuration().isJoint()))
             obstacles.add(
                     new Obstacle(
                             Obstacle.Cause.NO_NODE,
@@ -115,8 +147,8 @@ final class MovesOffNode {
                                                     + rule.placement().placesText()
                                             : "")));
         if (obstacles.size() > before || running + moves.size() >= MAX_MOVES) return;
-        if (needsSuccessor) moveToOneOf(free, shard, rule);
-        else moves.add(MoveJob.of(catalog, shard, node, NodeId.NONE, true));
+        if (needsSuccessor) moveToOneOf(replacement.filter(free::contains).map(List::of).orElse(free), shard, rule);
+        else moves.add(new Move(shard, NodeId.NONE));
     }
 
     private Optional<Obstacle> otherChange(ShardDescriptor shard) {
@@ -129,15 +161,16 @@ final class MovesOffNode {
                 why -> new Obstacle(altered ? Obstacle.Cause.ALTERED : Obstacle.Cause.BUSY, why));
     }
 
-    /// A worse spread is better than a missing replica, so failed nodes are left out first.
+    /// A worse spread is better than a missing replica, so failed nodes are left out first. The
+    /// learner of an interrupted attempt continues.
     private void moveToOneOf(List<NodeId> free, ShardDescriptor shard, PlacementRule rule) {
         List<NodeId> working =
                 free.stream().filter(other -> !recentFailures.containsKey(other)).toList();
         Optional<NodeId> to =
                 rule.bestSuccessors(NodeStates.voters(shard), node, working).stream()
-                        .min(Comparator.comparing(replicaCounts::get));
+                        .min(Comparator.comparing((NodeId other) -> !shard.holdsRowsOn(other)).thenComparing(replicaCounts::get));
         if (to.isPresent()) {
-            moves.add(MoveJob.of(catalog, shard, node, to.get(), true));
+            moves.add(new Move(shard, to.get()));
             count(to.get());
         } else {
             Job failed = Objects.requireNonNull(recentFailures.get(free.getFirst()));

@@ -26,14 +26,15 @@ public final class ReplicaMove {
     /// How many ids are tried on a node that cannot tell some of them from ids it has lost.
     private static final int MAX_IDS = 64;
 
+    /// After so many failed changes, the new replica is replaced by one with another id.
+    public static final int MAX_FAILURES = 3;
+
     private ReplicaMove() {}
 
     /// Empty if there is nothing to change now: a change in progress finishes by itself.
     ///
-    /// `target`: where the replica goes. `drops`: nodes whose learner, left by an earlier attempt,
-    /// is no longer needed.
-    public static Optional<AdminOperation.ChangeMembers> of(
-            ShardDescriptor shard, NodeId leaving, NodeId target, Predicate<NodeId> drops) {
+    /// `target`: where the replica goes. Learners that earlier attempts left elsewhere are removed.
+    static Optional<AdminOperation.ChangeMembers> of(ShardDescriptor shard, NodeId leaving, NodeId target) {
         Optional<ReplicaId> old = shard.replicaOn(leaving);
         if (old.isEmpty() || shard.configuration().isJoint()) return Optional.empty();
         List<MemberChange> changes = new ArrayList<>();
@@ -46,7 +47,7 @@ public final class ReplicaMove {
                                     target)));
         changes.add(new MemberChange.Remove(old.get()));
         for (Member member : shard.members()) {
-            boolean left = isUnfinishedLearner(shard, member) && drops.test(member.node());
+            boolean left = isUnfinishedLearner(shard, member) && !NodeStates.hasVoter(shard, member.node());
             if (left && !member.node().equals(target) && !member.node().equals(leaving))
                 changes.add(new MemberChange.Remove(member.replica()));
         }
