@@ -6,9 +6,14 @@ first_release=c1a7df7
 # The release that brought transactions, SQL and backups.
 second_release=ec40080
 
+# The release that brought the gateways, at cluster version 13.
+third_release=2f89bec3
+
 # Prints the `capstan` command of a release; fails where the history does not reach back to it.
+# RELEASE_<COMMIT> may name a checkout that is built already.
 released_capstan() { # COMMIT
-    local folder=$root/.capstan/releases/$1
+    local built=RELEASE_$1
+    local folder=${!built:-$root/.capstan/releases/$1}
     if [ ! -x "$folder/capstan" ]; then
         git -C "$root" cat-file -e "$1^{commit}" 2>/dev/null || return 1
         git -C "$root" worktree prune

@@ -8,15 +8,6 @@ export AWS_EC2_METADATA_DISABLED=true
 with_gateways='dynamodb cql etcd'
 clients=("$installed/bin/python" "$root/scripts/live/gateways/writers.py" "$work")
 
-within() { # SECONDS WHAT COMMAND...
-    local end=$((SECONDS + $1))
-    until "${@:3}" >"$work/output" 2>&1; do
-        [ "$SECONDS" -lt "$end" ] || fail "not within $1 s: $2: $(tail -n 8 "$work/output" "$work/errors")"
-        sleep 2
-    done
-    said "$2"
-}
-
 all_have_written_since() { # LINE
     [ "$(tail -n "+$1" "$work/acknowledged" | cut -d' ' -f1 | sort | uniq -c | awk '$1 >= 20' | wc -l)" -eq 4 ]
 }

@@ -62,6 +62,15 @@ from_maven() {
     install_once mvn install_maven "$@"
 }
 
+within() { # SECONDS WHAT COMMAND...
+    local end=$((SECONDS + $1))
+    until "${@:3}" >"$work/output" 2>&1; do
+        [ "$SECONDS" -lt "$end" ] || fail "not within $1 s: $2: $(tail -n 8 "$work/output" "$work/errors")"
+        sleep 2
+    done
+    said "$2"
+}
+
 begin_database() {
     local address=${SQL_ADDRESS:-}
     [ -z "${INSTALL_ONLY:-}" ] || skip "installed"

@@ -1,4 +1,4 @@
-"""The clients of all-protocols-operated.sh: python writers.py WORK create | write | check NODE ACKNOWLEDGED.
+"""The clients of all-protocols-operated.sh and jobs-upgraded.sh: python writers.py WORK create | write | check NODE ACKNOWLEDGED.
 
 Each protocol stores numbered rows. `write` goes on, through any node, until WORK/enough exists, and appends what was
 acknowledged to WORK/acknowledged. `check` looks for these rows in the tables and in their indexes, and then writes one more.
@@ -142,13 +142,14 @@ def check(client, acknowledged):
     print(f"{name}: all {len(wanted)} acknowledged rows are there")
 
 
-for each in Sql, Cql, DynamoDb, Etcd:
-    if sys.argv[2] == "create":
-        each(addresses(work / "n1.out")).create()
-    elif sys.argv[2] == "write":
-        threading.Thread(target=write, args=[each], name="writer").start()
-    else:
-        check(each(addresses(work / f"n{sys.argv[3]}.out")), Path(sys.argv[4]))
-for thread in threading.enumerate():
-    if thread.name == "writer":
-        thread.join()
+if __name__ == "__main__":
+    for each in Sql, Cql, DynamoDb, Etcd:
+        if sys.argv[2] == "create":
+            each(addresses(work / "n1.out")).create()
+        elif sys.argv[2] == "write":
+            threading.Thread(target=write, args=[each], name="writer").start()
+        else:
+            check(each(addresses(work / f"n{sys.argv[3]}.out")), Path(sys.argv[4]))
+    for thread in threading.enumerate():
+        if thread.name == "writer":
+            thread.join()

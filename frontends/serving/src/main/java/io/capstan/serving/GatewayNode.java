@@ -1,5 +1,6 @@
 package io.capstan.serving;
 
+import io.capstan.serving.cluster.BackgroundJobs;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.Backpressure;
@@ -26,6 +27,13 @@ public interface GatewayNode {
     /// For what a client asks. The user is charged, so its rate limits apply. Grants are not
     /// checked here: only the gateway knows what a request means, so it asks [Users#denial] first.
     Cluster cluster(User user);
+
+    BackgroundJobs jobs();
+
+    /// Whether no live node with this gateway has a lower id. That node looks for jobs to request.
+    default boolean isFirstGateway() {
+ return view().nodes().stream().filter(each -> each.isAlive() && each.address(kind()).isPresent()).limit(1).allMatch(first -> first.id().equals(view().self()));
+ }
 
     Users users();
 

@@ -1,5 +1,6 @@
 package io.capstan.cli.job;
 
+import io.capstan.node.control.job.LeasedKind;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.cli.common.TextTable;
 import io.capstan.client.net.ClusterCatalog;
@@ -154,7 +155,7 @@ public record JobView(
                         .put("progress", progress)
                         .put("detail", detail)
                         .put("automatic", isAutomatic())
-                        .put("cancellable", canStop());
+                        .put("cancellable", canStop() && record.filter(LeasedKind::includes).isEmpty());
         record.ifPresent(job ->
                 json.put("needsDecision", job.needsDecision())
                         .put("done", job.done())

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// The host's event loop, as gateways see it.
-final class NodeLoop implements GatewayLoop, AutoCloseable {
+public final class NodeLoop implements GatewayLoop, AutoCloseable {
     /// Work beyond it fails at once. Most of it is the hashing of passwords.
     private static final int MAX_WAITING_WORK = 1_024;
 
@@ -28,7 +28,7 @@ final class NodeLoop implements GatewayLoop, AutoCloseable {
                     Thread.ofPlatform().name("capstan-gateway-", 1).daemon().factory());
     private volatile boolean isClosed;
 
-    NodeLoop(EventLoop loop) {
+    public NodeLoop(EventLoop loop) {
         this.loop = loop;
         workers.allowCoreThreadTimeOut(true);
     }

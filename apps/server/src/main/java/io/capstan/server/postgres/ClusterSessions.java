@@ -1,5 +1,12 @@
 package io.capstan.server.postgres;
 
+import java.util.function.Predicate;
+import java.time.Duration;
+import io.capstan.sql.store.WaitLimit;
+import io.capstan.node.control.job.LeasedKind;
+import io.capstan.node.control.JobLeases;
+import io.capstan.server.gateway.NodeLoop;
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
@@ -37,6 +44,11 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private static final ThreadLocal<SessionSocket> THREAD_SOCKET =
             ThreadLocal.withInitial(() -> () -> TraceContext.NONE);
 
+    private static final Duration CLEANUP_DELAY = Duration.ofSeconds(30);
+
+    /// Short, because the queries after a load need its statistics.
+    private static final Duration STATISTICS_DELAY = Duration.ofSeconds(3);
+
     private final SqlMemory memory;
     private final Engine engine;
     private final LocalNode node;
@@ -46,7 +58,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private final CapstanClient client;
     private final ClusterStore store;
     private final VersionCopies copies;
-    private final List<BackgroundJob> jobs;
+    private final NodeLoop loop;
+    private final List<SqlJob> jobs;
 
     public ClusterSessions(
             LocalNode node,
@@ -55,7 +68,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             NodeMemory nodeMemory,
             TemporaryFiles files,
             NodeSessions local,
-            PeerSessions peers) {
+            PeerSessions peers, JobLeases leases, String nodeName) {
         this.local = local;
         this.peers = peers;
         memory =
@@ -75,11 +88,16 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
-        jobs =
-                BackgroundJob.all(
-                        engine,
-                        new ClusterStore(client, keyspaces, copies, () -> {}),
-                        () -> REQUESTER.set(Requester.BACKGROUND));
+        loop = new NodeLoop(node.loop());
+        var quiet = new ClusterStore(client, keyspaces, copies, () -> {});
+        String cleans = "remove the rows that SQL no longer uses";
+        // Each node counts the changes of its own sessions.
+        String analyzes = "analyze the SQL tables that were changed through " + nodeName;
+        var cleanup = new BackgroundJob(loop, leases, LeasedKind.CLEANUP, cleans, CLEANUP_DELAY);
+        var statistics = new BackgroundJob(loop, leases, LeasedKind.STATISTICS, analyzes, STATISTICS_DELAY);
+        jobs = List.of(
+                onThread(cleanup, limit -> engine.removeUnusedStorage(quiet, limit)),
+                onThread(statistics, limit -> engine.updateStatistics(quiet, limit)));
         store =
                 new ClusterStore(
                         client, keyspaces, copies, this::requestJobs, limits.maxSnapshotAge());
@@ -92,8 +110,15 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         }
     }
 
+    private SqlJob onThread(BackgroundJob job, Predicate<WaitLimit> work) {
+        return new SqlJob(loop, job, limit -> {
+            REQUESTER.set(Requester.BACKGROUND);
+            return work.test(limit);
+        });
+    }
+
     private void requestJobs() {
-        jobs.forEach(BackgroundJob::request);
+        jobs.forEach(SqlJob::request);
     }
 
     private static Requester requester() {
@@ -135,7 +160,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
 
     @Override
     public void close() {
-        jobs.forEach(BackgroundJob::stop);
+        loop.close();
+ jobs.forEach(SqlJob::stop);
         copies.stop();
         client.close();
     }

@@ -1,5 +1,6 @@
 package io.capstan.node.control;
 
+import io.capstan.node.control.job.LeasedKind;
 import io.capstan.core.format.Feature;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
@@ -69,6 +70,8 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
         if (job == null)
             return refuse(
                     read, ErrorCode.MALFORMED, "there is no job " + id + "; see capstan job list");
+        if (request.action() == ControlJob.Action.CANCEL && LeasedKind.includes(job) && !job.hasEnded())
+            return refuse(read, ErrorCode.MALFORMED, "job " + id + " would begin again if it were cancelled; to stop it, run: capstan job pause " + id);
         Job.State wanted =
                 switch (request.action()) {
                     case PAUSE -> Job.State.PAUSED;

@@ -38,7 +38,8 @@ import java.util.function.Supplier;
 /// table by the rows it was derived from. So a crash only costs time, and two nodes that both
 /// believe to lead do no harm.
 ///
-/// On every node it also answers the moves of which the node is the target.
+/// On every node it also answers the moves of which the node is the target, and keeps the
+/// [JobLeases] of its front ends.
 public final class JobRunner implements CatalogActor {
     /// Starts the runner.
     public static final Timer ADVANCE = new Timer("advance-jobs");
@@ -63,6 +64,7 @@ public final class JobRunner implements CatalogActor {
     private final JobSteps steps;
     private final StepDefects defects;
     private final CopyJob copies;
+    private final JobLeases leases;
     private boolean leading;
 
     /// `calls`: a session of its own, because its calls can take long. `sources`: those that need
@@ -87,8 +89,13 @@ public final class JobRunner implements CatalogActor {
         removals = new NodeRemovals(catalog, nodes, changes, writes);
         upkeep = new ClusterUpkeep(catalog, self, nodes, members, changes, writes);
         defects = new StepDefects(catalog);
+        leases = new JobLeases(catalog, self, nodes, writes);
         steps = new JobSteps(catalog, calls, nodes, changes, writes, sources, copies, defects);
     }
+
+    public JobLeases leases() {
+ return leases;
+ }
 
     /// A local replica reports the leader of its shard. Returns whether there is something to do.
     public boolean leadership(ShardId shard, NodeId leader) {
@@ -107,7 +114,7 @@ public final class JobRunner implements CatalogActor {
 
     /// Whether this node has a job to run or to answer.
     public boolean hasWork() {
-        return hasWorkAsLeader() || !MoveJob.towards(catalog, self).isEmpty();
+        return hasWorkAsLeader() || leases.hasWork() || !MoveJob.towards(catalog, self).isEmpty();
     }
 
     private boolean hasWorkAsLeader() {
@@ -126,7 +133,8 @@ public final class JobRunner implements CatalogActor {
         Turn turn = new Turn(now, out);
         for (Job move : MoveJob.towards(catalog, self))
             MoveJob.atTarget(catalog, move, disk).ifPresent(next -> steps.save(turn, next));
-        long pauseNanos = (isBusy() ? PAUSE : LONG_PAUSE).toNanos();
+        leases.advance(turn, steps);
+ long pauseNanos = (isBusy() ? PAUSE : LONG_PAUSE).toNanos();
         if (hasWorkAsLeader()) pauseNanos = Math.min(pauseNanos, lead(turn));
         out.schedule(ADVANCE, Duration.ofNanos(pauseNanos));
     }

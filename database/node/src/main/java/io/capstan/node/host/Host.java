@@ -1,5 +1,6 @@
 package io.capstan.node.host;
 
+import io.capstan.node.control.JobLeases;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.ClusterVersion;
@@ -70,6 +71,7 @@ public final class Host {
     private final Catalog catalog;
     private final ClusterKnowledge knowledge;
     private final Supplier<Optional<BalanceReport>> balance;
+    private final JobLeases jobLeases;
     private long turns;
     private boolean hasUnsentAnswers;
 
@@ -128,6 +130,8 @@ public final class Host {
         balance = wiring.balance();
         memory = ports.memory();
         applied = wiring.storage.applied;
+        jobLeases = wiring.dispatch.actors.jobRunner.leases();
+        jobLeases.wakeRunnerWith(() -> wiring.dispatch.events.runJobs(true));
         wiring.recover();
     }
 
@@ -275,6 +279,11 @@ public final class Host {
     /// How often the node has gone through all shards of the cluster.
     public long catalogScans() {
         return catalog.scans();
+    }
+
+    /// For the jobs of front ends; call it between turns.
+    public JobLeases jobLeases() {
+        return jobLeases;
     }
 
     public NodeMemory memory() {

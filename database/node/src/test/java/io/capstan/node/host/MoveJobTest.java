@@ -170,7 +170,7 @@ class MoveJobTest {
         cluster.await("n2 is removed", catalog -> catalog.isRemoved(cluster.id("n2")));
         assertThat(cluster.holders(SHARD)).containsExactly("n1", "n3", "n5");
         assertThat(cluster.refusal(new ControlJob(2, ControlJob.Action.PAUSE)))
-                .startsWith("job 2 removes a node");
+                .startsWith("job 2 has ended already");
     }
 
     @Test

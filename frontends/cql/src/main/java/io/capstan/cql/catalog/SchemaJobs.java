@@ -1,5 +1,9 @@
 package io.capstan.cql.catalog;
 
+import java.util.stream.Stream;
+import java.util.Optional;
+import io.capstan.node.control.job.LeasedKind;
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
@@ -25,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /// What follows a change of the schema: drops the tables that it no longer names or has never come
 /// to name, declares their replicas, and fills new indexes. The living CQL node with the least id
-/// does it, so another goes on if that one dies. All jobs may run twice.
+/// requests the jobs, so another goes on if that one dies. All jobs may run twice.
 public final class SchemaJobs {
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    
 
     /// A change that has not claimed its new tables by then loses them, and must begin again.
     private static final Duration CLAIM_WAIT = Duration.ofMinutes(1);
@@ -38,8 +42,7 @@ public final class SchemaJobs {
     private final RowStore store;
     private final KeyspaceReplicas replicas;
     private final Set<String> awaitingClaim = new TreeSet<>();
-    private boolean dropping;
-    private boolean building;
+    
 
     public SchemaJobs(
             GatewayNode node,
@@ -60,36 +63,34 @@ public final class SchemaJobs {
     }
 
     private void look() {
-        var first = writer.gateways().filter(ClusterNode::isAlive).findFirst();
-        if (first.isPresent() && !first.get().id().equals(node.view().self())) return;
-        // Until a restore has ended, the schema does not describe the tables.
-        if (follower.restoreMark().equals(RestoreMark.BEGUN)) return;
+        if (!node.isFirstGateway() || isRestoring()) return;
         replicas.correct(this::look);
         for (String table : follower.unclaimed())
             if (awaitingClaim.add(table))
                 node.loop().schedule(CLAIM_WAIT, () -> discardIfUnclaimed(table));
-        if (!writer.isAnnounced(follower.schema().version(), ClusterNode::isAlive)) return;
-        if (!dropping && !follower.garbage().isEmpty()) drop(follower.garbage().getFirst());
-        // A node that does not know the index would write rows without entries, even a dead one
-        // that returns.
-        if (building || !isSchemaOfAllNodes()) return;
-        if (follower.distrustsIndexes()) {
-            building = true;
-            lookAfter(new IndexRenewal(node, follower, writer).run(), () -> building = false);
-            return;
-        }
-        for (Keyspace keyspace : follower.schema().keyspaces().values()) {
-            for (Table table : keyspace.tables().values()) {
-                for (Index index : table.indexes())
-                    if (!index.built() && !building) build(table, index);
-            }
-        }
+        if (!follower.garbage().isEmpty()) request(LeasedKind.CLEANUP, "drop the tables that CQL no longer uses", this::drop);
+        if (follower.distrustsIndexes() || indexes().anyMatch(each -> !each.index.built()))
+            request(LeasedKind.INDEX, "build the new indexes of CQL", this::build);
     }
 
-    /// A restore sets the version back, so a higher one proves nothing.
-    private boolean isSchemaOfAllNodes() {
-        return writer.gateways()
-                .allMatch(each -> follower.announcedBy(each.id()) == follower.schema().version());
+    private void request(LeasedKind kind, String description, BackgroundJob.Work work) {
+        node.jobs().request(kind, description, job -> work.run(job)
+                .recover(RequestFailure.class, _ -> Promise.of(false))
+                .recover(StoreFailure.class, _ -> Promise.of(false))
+                .recover(CqlException.class, _ -> Promise.of(false)));
+    }
+
+    /// Until a restore has ended, the schema does not describe the tables.
+    private boolean isRestoring() {
+        return follower.restoreMark().equals(RestoreMark.BEGUN);
+    }
+
+    private record TableIndex(Table table, Index index) {}
+
+    private Stream<TableIndex> indexes() {
+        return follower.schema().keyspaces().values().stream()
+                .flatMap(keyspace -> keyspace.tables().values().stream())
+                .flatMap(table -> table.indexes().stream().map(its -> new TableIndex(table, its)));
     }
 
     private void discardIfUnclaimed(String table) {
@@ -103,25 +104,36 @@ public final class SchemaJobs {
                         List.of(
                                 new Mutation.Delete(SchemaRows.unclaimed(table)),
                                 new Mutation.Put(SchemaRows.garbage(table), Bytes.EMPTY)))
-                .always(() -> lookAgain(false, () -> awaitingClaim.remove(table)));
+                .always(() -> awaitingClaim.remove(table)).always(this::look);
     }
 
-    private void drop(String table) {
-        dropping = true;
+    private Promise<Boolean> drop(BackgroundJob job) {
+        if (follower.garbage().isEmpty()) return Promise.of(true);
+        if (isRestoring() || !writer.isAnnounced(follower.schema().version(), ClusterNode::isAlive)) return Promise.of(false);
+        String table = follower.garbage().getFirst();
         List<Mutation> forget = List.of(new Mutation.Delete(SchemaRows.garbage(table)));
-        lookAfter(
-                store.drop(table)
-                        .then(_ -> follower.table.writeEvenIfFull(List.of(), forget))
-                        .then(_ -> follower.refresh()),
-                () -> dropping = false);
+        job.show(table);
+        return store.drop(table)
+                .then(_ -> follower.table.writeEvenIfFull(List.of(), forget))
+                .then(_ -> follower.refresh())
+                .map(_ -> {
+                    job.advance(1);
+                    return follower.garbage().isEmpty();
+                });
     }
 
-    private void build(Table table, Index index) {
-        building = true;
-        lookAfter(
-                store.buildIndex(Storage.of(table), Storage.of(table, index))
-                        .then(_ -> writer.submit(schema -> markBuilt(schema, table, index))),
-                () -> building = false);
+    private Promise<Boolean> build(BackgroundJob job) {
+        TableIndex next = indexes().filter(each -> !each.index.built() || follower.distrustsIndexes()).findFirst().orElse(null);
+        // A node that does not know the index would write rows without entries, even a dead one
+        // that returns. A restore sets the version back, so a higher one proves nothing.
+        Optional<ClusterNode> behind = writer.gateways().filter(each -> follower.announcedBy(each.id()) != follower.schema().version()).findFirst();
+        if (next != null) job.show(next.table.keyspace() + "." + next.index.name() + behind.map(its -> " waits for node " + its.name()).orElse(""));
+        if (isRestoring() || behind.isPresent()) return Promise.of(next == null);
+        if (follower.distrustsIndexes()) return new IndexRenewal(node, follower, writer).run().map(_ -> false);
+        if (next == null) return Promise.of(true);
+        return store.buildIndex(Storage.of(next.table), Storage.of(next.table, next.index), job)
+                .then(_ -> writer.submit(schema -> markBuilt(schema, next.table, next.index)))
+                .map(_ -> false);
     }
 
     private static @Nullable SchemaChange markBuilt(Schema schema, Table built, Index index) {
@@ -139,24 +151,5 @@ public final class SchemaJobs {
                                 .toList()));
     }
 
-    private void lookAfter(Promise<?> work, Runnable free) {
-        work.whenDone(
-                _ -> lookAgain(true, free),
-                why -> {
-                    if (!(why instanceof RequestFailure
-                            || why instanceof StoreFailure
-                            || why instanceof CqlException)) node.loop().reportDefect(why);
-                    lookAgain(false, free);
-                });
-    }
-
-    private void lookAgain(boolean atOnce, Runnable free) {
-        node.loop()
-                .schedule(
-                        atOnce ? Duration.ZERO : RETRY_DELAY,
-                        () -> {
-                            free.run();
-                            look();
-                        });
-    }
+    
 }

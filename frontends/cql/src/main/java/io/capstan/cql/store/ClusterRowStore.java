@@ -1,5 +1,6 @@
 package io.capstan.cql.store;
 
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
@@ -200,7 +201,7 @@ public final class ClusterRowStore implements RowStore {
     }
 
     @Override
-    public Promise<Nothing> buildIndex(StoredTable table, StoredIndex index) {
-        return requests.table(table.name()).then(new IndexBuild(requests, index)::run);
+    public Promise<Nothing> buildIndex(StoredTable table, StoredIndex index, BackgroundJob job) {
+        return requests.table(table.name()).then(new IndexBuild(requests, index, job)::run);
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.cql.store;
 
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
@@ -12,23 +13,26 @@ import java.util.List;
 
 /// Gives every row of a table its entries in a new index. It reads all replicas, since one alone
 /// may hold a row that was written before the index.
-record IndexBuild(TableRequests requests, StoredIndex index) {
+record IndexBuild(TableRequests requests, StoredIndex index, BackgroundJob job) {
     private static final int PAGE_ROWS = 512;
 
     Promise<Nothing> run(TableEntry table) {
         Bytes[] after = {Bytes.EMPTY};
-        return Promise.until(() -> {
-            var scan = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, PAGE_ROWS, after[0]);
-            return requests.read(table, after[0], scan, Level.ALL)
-                    .then(page -> {
-                        after[0] = page.continuation();
-                        return writeEntries(page.rows()).map(_ -> after[0].isEmpty());
-                    });
-        });
+        job.expect(0);
+        return Promise.until(() -> job.batch(() -> indexPage(table, after[0])).map(next -> {
+            after[0] = next;
+            return next.isEmpty();
+        }));
+    }
+
+    private Promise<Bytes> indexPage(TableEntry table, Bytes after) {
+        var scan = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, PAGE_ROWS, after);
+        return requests.read(table, after, scan, Level.ALL).then(page -> writeEntries(page.rows()).map(_ -> page.continuation()));
     }
 
     private Promise<Nothing> writeEntries(List<Row> rows) {
-        IndexEntries entries = new IndexEntries(List.of(index));
+        job.advance(rows.size());
+ IndexEntries entries = new IndexEntries(List.of(index));
         for (Row row : rows)
             entries.add(row.key(), Cells.decode(row.value()).live(requests.nowSeconds()));
         List<RowWrite> writes = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.capstan.cql.store;
 
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.core.locality.DeclaredReplicas;
@@ -37,7 +38,7 @@ public interface RowStore {
 
     /// Adds the entries of all present rows to one of the table's indexes. Call it once every
     /// gateway writes with that index. It needs all replicas; after a failure, call it again.
-    Promise<Nothing> buildIndex(StoredTable table, StoredIndex index);
+    Promise<Nothing> buildIndex(StoredTable table, StoredIndex index, BackgroundJob job);
 
     /// It may be asked several times; the last answer counts. It must not throw.
     @FunctionalInterface

@@ -6,6 +6,8 @@ import static io.capstan.cql.store.Stores.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.capstan.node.control.job.LeasedKind;
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
@@ -194,7 +196,8 @@ class ClusterRowStoreTest {
         stores.write(
                 1, Level.ONE, set(table, "p", "a", 1, "x", 1), set(table, "q", "a", 1, "y", 1));
         stores.create(INDEX.name(), true);
-        assertEquals(StoreOutcome.DONE, stores.await(stores.at(2).buildIndex(table, INDEX)));
+        var job = new BackgroundJob(stores.cluster.gateways().node(2).loop(), stores.cluster.world().node(2).host().jobLeases(), LeasedKind.INDEX, "build", Duration.ZERO);
+        assertEquals(StoreOutcome.DONE, stores.await(stores.at(2).buildIndex(table, INDEX, job)));
         assertEquals(
                 List.of("p/a 1=x"),
                 stores.read(

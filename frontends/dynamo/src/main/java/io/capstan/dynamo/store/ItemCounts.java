@@ -1,5 +1,9 @@
 package io.capstan.dynamo.store;
 
+import io.capstan.dynamo.value.ApiException;
+import io.capstan.node.control.job.LeasedKind;
+import io.capstan.serving.cluster.BackgroundJobs;
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
@@ -27,9 +31,11 @@ public final class ItemCounts {
 
     private final Catalog catalog;
     private final Items items;
-    private boolean isCounting;
+    private final BackgroundJobs jobs;
+ private boolean isCounting;
 
-    ItemCounts(Catalog catalog, Items items) {
+    ItemCounts(BackgroundJobs jobs, Catalog catalog, Items items) {
+ this.jobs = jobs;
         this.catalog = catalog;
         this.items = items;
     }
@@ -44,27 +50,25 @@ public final class ItemCounts {
                         : table.definition().createdMillis();
         if (isCounting || now - last < PERIOD.toMillis()) return;
         isCounting = true;
-        count(table)
-                .then(counts ->
-                        catalog.change(
-                                table.name(),
-                                found ->
-                                        found.map(each ->
-                                                each.rules().incarnation()
-                                                                == table.rules().incarnation()
-                                                        ? each.withSetting(
-                                                                SETTING, counts.put("Millis", now))
-                                                        : each)))
-                .whenDone(_ -> isCounting = false, _ -> isCounting = false);
+        jobs.request(LeasedKind.STATISTICS, "count the items of DynamoDB tables", job ->
+                count(table, job).then(counts -> store(table, counts.put("Millis", now)))
+                        .always(() -> isCounting = false)
+                        .map(_ -> true)
+                        .recover(ApiException.class, _ -> Promise.of(true)));
     }
 
-    private Promise<Json.Obj> count(Table table) {
+    private Promise<?> store(Table table, Json.Obj counts) {
+        long incarnation = table.rules().incarnation();
+        return catalog.change(table.name(), found -> found.map(each -> each.rules().incarnation() == incarnation ? each.withSetting(SETTING, counts) : each));
+    }
+
+    private Promise<Json.Obj> count(Table table, BackgroundJob job) {
         WriteRules rules = table.rules();
         SortedMap<Integer, LongSummaryStatistics> sizes = new TreeMap<>();
         KeyRange all = RowKeys.segment(rules.slots(), 0, 0, 1);
         Bytes[] from = {all.from()};
         return Promise.until(() ->
-                        items.page(
+                        job.batch(() -> items.page(
                                         table,
                                         new ReadProgram.Range(
                                                 0,
@@ -73,7 +77,7 @@ public final class ItemCounts {
                                                 false,
                                                 ReadProgram.Range.MAX_ROWS,
                                                 PAGE_BYTES),
-                                        false)
+                                        false))
                                 .map(page -> {
                                     for (Bytes row : page.rows()) {
                                         Item item = ValueCodec.decode(row);
@@ -88,7 +92,8 @@ public final class ItemCounts {
                                                                 index.project(item, rules.key())
                                                                         .itemSize());
                                     }
-                                    from[0] = page.rest();
+                                    job.advance(page.rows().size());
+ from[0] = page.rest();
                                     return page.rest().isEmpty();
                                 }))
                 .map(_ -> {

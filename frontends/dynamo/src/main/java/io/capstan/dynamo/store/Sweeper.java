@@ -1,5 +1,8 @@
 package io.capstan.dynamo.store;
 
+import java.util.ArrayList;
+import io.capstan.node.control.job.LeasedKind;
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
@@ -12,16 +15,12 @@ import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.serving.GatewayNode;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 
 /// Finishes what a gateway left when it died, and delivers the changes that expiry has queued: it
 /// looks at all tables every few seconds.
 ///
-/// The first live node with this gateway does it. If two believe to be that, they only repeat work.
+/// The first live node with this gateway looks, and requests a job for each piece of work.
 public final class Sweeper {
     private static final Duration PERIOD = Duration.ofSeconds(2);
 
@@ -37,8 +36,7 @@ public final class Sweeper {
     private final IndexDelivery delivery;
     private final Storage storage;
     private final ItemCounts counts;
-    private final Set<String> running = new TreeSet<>();
-    private Runnable cancel = () -> {};
+    
     private boolean isStopped;
 
     public Sweeper(
@@ -48,40 +46,21 @@ public final class Sweeper {
         this.changes = changes;
         this.delivery = delivery;
         this.storage = new Storage(node.background(), node.loop());
-        this.counts = new ItemCounts(catalog, new Items(storage, delivery));
+        this.counts = new ItemCounts(node.jobs(), catalog, new Items(storage, delivery));
     }
 
     public void start() {
         if (isStopped) return;
-        cancel =
-                node.loop()
-                        .schedule(
-                                PERIOD,
-                                () ->
-                                        sweep().whenDone(
-                                                        _ -> start(),
-                                                        failure -> {
-                                                            storage.reportIfDefect(failure);
-                                                            start();
-                                                        }));
+ node.loop().pause(PERIOD).then(_ -> look()).always(this::start).whenDone(_ -> {}, storage::reportIfDefect);
     }
 
     public void stop() {
         isStopped = true;
-        cancel.run();
     }
 
-    private boolean isResponsible() {
-        return node.view().nodes().stream()
-                .filter(each -> each.isAlive() && each.address(node.kind()).isPresent())
-                .findFirst()
-                .map(first -> first.id().equals(node.view().self()))
-                .orElse(true);
-    }
-
-    private Promise<Nothing> sweep() {
-        if (!catalog.exists() || !isResponsible()) return Promise.done();
-        Deque<Table> tables = new ArrayDeque<>();
+    private Promise<Nothing> look() {
+        if (isStopped || !catalog.exists() || !node.isFirstGateway()) return Promise.done();
+        List<Table> tables = new ArrayList<>();
         return catalog.visit(
                         "",
                         false,
@@ -99,42 +78,42 @@ public final class Sweeper {
                             return true;
                         })
                 .then(_ ->
-                        Promise.until(() ->
-                                tables.isEmpty()
-                                        ? Promise.of(true)
-                                        : storage.loop()
-                                                .pause(TABLE_PAUSE)
-                                                .then(_ ->
-                                                        storage.bestEffort(
-                                                                sweep(tables.remove()),
-                                                                MAX_WAIT,
-                                                                false))));
+                        Promise.forEach(tables, this::look));
     }
 
-    private Promise<Boolean> sweep(Table table) {
-        if (!running.add(table.name())) return Promise.of(false);
-        return Promise.all(
-                        table.rules().slots().prefixes(),
-                        slot -> sweep(table, slot).recover(ApiException.class, _ -> Promise.done()))
-                .always(() -> running.remove(table.name()))
-                .map(_ -> false);
+    private Promise<?> look(Table table) {
+        List<Bytes> slots = table.rules().slots().prefixes();
+        return node.loop().pause(TABLE_PAUSE).then(_ -> storage.bestEffort(Promise.all(slots, slot -> look(table, slot)), MAX_WAIT, List.of()));
     }
 
-    /// Any replica may say whether there is work: the next sweep finds what it did not know yet.
-    private Promise<Nothing> sweep(Table table, Bytes slot) {
+    /// Any replica may say whether there is work: the next look finds what it did not know yet.
+    private Promise<Nothing> look(Table table, Bytes slot) {
+        String description = "deliver the queued changes of DynamoDB table " + table.name();
+        return storage.read(table, false, QueuePrograms.read(table.rules(), slot)).map(page -> {
+            if (page.hasPending() || !page.changes().isEmpty())
+                node.jobs().request(LeasedKind.SWEEP, description, job -> sweep(table, job));
+            return Nothing.NOTHING;
+        });
+    }
+
+    /// After a failure the next look requests it again, with the table's definition as it is then.
+    private Promise<Boolean> sweep(Table table, BackgroundJob job) {
+        return Promise.all(table.rules().slots().prefixes(), slot -> Promise.until(() -> job.batch(() -> sweep(table, slot, job))))
+                .map(_ -> true)
+                .recover(ApiException.class, _ -> Promise.of(true));
+    }
+
+    private Promise<Boolean> sweep(Table table, Bytes slot, BackgroundJob job) {
         return storage.read(table, false, QueuePrograms.read(table.rules(), slot))
                 .then(page -> {
-                    if (!page.hasPending())
-                        return page.changes().isEmpty()
-                                ? Promise.done()
-                                : delivery.drain(table, slot);
+                    if (!page.hasPending() && page.changes().isEmpty()) return Promise.of(true);
+                    job.advance(1);
+                    if (!page.hasPending()) return delivery.drain(table, slot).map(_ -> true);
                     SlotCall<?> numbering =
                             node.view().allows(Feature.BOUNDED_STEPS)
                                     ? WriteProgram.numberWithinLimit(table.rules(), slot)
                                     : WriteProgram.numberPending(table.rules(), slot, List.of());
-                    return storage.call(table, numbering)
-                            .then(_ -> delivery.drain(table, slot))
-                            .then(_ -> sweep(table, slot));
+                    return storage.call(table, numbering).then(_ -> delivery.drain(table, slot)).map(_ -> false);
                 });
     }
 }

@@ -1,5 +1,10 @@
 package io.capstan.dynamo.store;
 
+import io.capstan.dynamo.value.ApiException;
+import java.util.function.Function;
+import io.capstan.node.control.job.LeasedKind;
+import io.capstan.serving.cluster.BackgroundJobs;
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.client.Requests;
@@ -12,15 +17,12 @@ import io.capstan.dynamo.table.IndexRebuild;
 import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.table.TableDefinition;
-import io.capstan.kernel.program.Partitions;
 import io.capstan.kernel.program.RangePrograms;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.store.Definition.State;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /// Does the work that a table's definition still needs: creates or drops its Capstan table, gives
 /// its slots new rules, fills and deletes indexes.
@@ -33,22 +35,22 @@ public final class TableChanges {
 
     private final Catalog catalog;
     private final IndexDelivery delivery;
-    private final Storage storage;
+    
     private final Storage background;
-    private final Set<String> running = new TreeSet<>();
+    private final BackgroundJobs jobs;
 
     public TableChanges(GatewayNode node, Catalog catalog, IndexDelivery delivery) {
         this.catalog = catalog;
+ this.jobs = node.jobs();
         this.delivery = delivery;
-        this.storage = new Storage(node.cluster(), node.loop());
+        
         this.background = new Storage(node.background(), node.loop());
     }
 
     /// Does the part that takes only a moment, and starts the rest.
     public Promise<Nothing> begin(TableDefinition definition) {
         if (definition.isSettled()) return Promise.done();
-        boolean isShort = definition.state() != State.ACTIVE || !definition.isInstalled();
-        return (isShort ? step(definition) : Promise.of(Optional.of(definition)))
+        return (isShort(definition) ? shortStep(definition) : Promise.of(Optional.of(definition)))
                 .map(next -> {
                     if (next.filter(each -> !each.isSettled()).isPresent())
                         finish(definition.name());
@@ -57,34 +59,40 @@ public final class TableChanges {
     }
 
     void finish(String name) {
-        if (!running.add(name)) return;
-        Promise.until(() ->
-                        catalog.find(name)
-                                .then(found ->
-                                        found.isEmpty() || found.get().isSettled()
-                                                ? Promise.of(true)
-                                                : step(found.get()).map(_ -> false)))
-                .always(() -> running.remove(name))
-                .whenDone(_ -> {}, storage::reportIfDefect);
+        jobs.request(LeasedKind.INDEX, "update the indexes of DynamoDB table " + name, job ->
+                Promise.until(() -> catalog.find(name).then(found -> step(found, job)))
+                        .map(_ -> true)
+                        .recover(ApiException.class, _ -> Promise.of(false)));
     }
 
-    private Promise<Optional<TableDefinition>> step(TableDefinition definition) {
+    private static boolean isShort(TableDefinition definition) {
+        return definition.state() != State.ACTIVE || !definition.isInstalled();
+    }
+
+    /// Gives whether nothing was left to do.
+    private Promise<Boolean> step(Optional<TableDefinition> found, BackgroundJob job) {
+        TableDefinition definition = found.orElse(null);
+        if (definition == null || definition.isSettled()) return Promise.of(true);
+        if (isShort(definition)) return shortStep(definition).map(_ -> false);
+        return tableOf(definition).then(table -> changeIndex(table, job)).map(_ -> false);
+    }
+
+    private Promise<Optional<TableDefinition>> shortStep(TableDefinition definition) {
         return switch (definition.state()) {
             case CREATING, DELETING -> catalog.settle(definition);
-            case ACTIVE ->
-                    catalog.entryOf(definition.name())
-                            .then(entry -> {
-                                Table table =
-                                        new Table(definition, entry.orElseThrow(Storage::notFound));
-                                if (!definition.isInstalled()) return install(table);
-                                if (!definition.progress().changesIndex())
-                                    return catalog.record(definition, IndexRebuild::next);
-                                return definition.progress().dropping().isEmpty()
-                                        ? fill(table)
-                                        : dropIndex(
-                                                table, definition.progress().dropping().getFirst());
-                            });
-        };
+            case ACTIVE -> tableOf(definition).then(this::install);
+};
+}
+
+private Promise<Table> tableOf(TableDefinition definition) {
+        return catalog.entryOf(definition.name()).map(entry -> new Table(definition, entry.orElseThrow(Storage::notFound)));
+    }
+
+    private Promise<Optional<TableDefinition>> changeIndex(Table table, BackgroundJob job) {
+        TableDefinition.Progress progress = table.definition().progress();
+        if (!progress.changesIndex()) return catalog.record(table.definition(), IndexRebuild::next);
+        job.expect(table.rules().slots().prefixes().size());
+        return progress.dropping().isEmpty() ? fill(table, job) : dropIndex(table, progress.dropping().getFirst(), job);
     }
 
     private Promise<Optional<TableDefinition>> install(Table table) {
@@ -96,7 +104,7 @@ public final class TableChanges {
                 });
     }
 
-    private Promise<Optional<TableDefinition>> fill(Table table) {
+    private Promise<Optional<TableDefinition>> fill(Table table, BackgroundJob job) {
         TableDefinition.Progress progress = table.definition().progress();
         Iterator<Bytes> slots = table.rules().slots().prefixes().iterator();
         return Promise.all(
@@ -104,7 +112,7 @@ public final class TableChanges {
                         rest ->
                                 Promise.until(() ->
                                         rest.hasNext()
-                                                ? fill(table, rest.next()).map(_ -> false)
+                                                ? inBatches(job, rest.next(), slot -> fill(table, slot)).map(_ -> false)
                                                 : Promise.of(true)))
                 .then(_ ->
                         catalog.record(
@@ -115,65 +123,49 @@ public final class TableChanges {
                                                 : now));
     }
 
-    private Promise<Nothing> fill(Table table, Bytes slot) {
-        TableDefinition.Progress progress = table.definition().progress();
-        return Promise.until(() ->
-                background
-                        .call(
-                                table,
-                                RulePrograms.fill(
-                                        table.rules(),
-                                        slot,
-                                        progress.fillRevision(),
-                                        progress.fillingIndex()))
-                        .then(isFilled ->
-                                progress.fillingIndex() == 0
-                                        ? Promise.of(isFilled)
-                                        : delivery.drain(table, slot).map(_ -> isFilled)));
+    /// Repeats a step until it says that the slot is done.
+    private static Promise<Nothing> inBatches(BackgroundJob job, Bytes slot, Function<Bytes, Promise<Boolean>> step) {
+        return Promise.until(() -> job.batch(() -> step.apply(slot))).map(done -> {
+            job.advance(1);
+            return done;
+        });
     }
 
-    private Promise<Optional<TableDefinition>> dropIndex(Table table, SecondaryIndex index) {
+    private Promise<Boolean> fill(Table table, Bytes slot) {
+        TableDefinition.Progress progress = table.definition().progress();
+        int index = progress.fillingIndex();
+        return background.call(table, RulePrograms.fill(table.rules(), slot, progress.fillRevision(), index))
+                .then(isFilled -> index == 0 ? Promise.of(isFilled) : delivery.drain(table, slot).map(_ -> isFilled));
+    }
+
+    private Promise<Optional<TableDefinition>> dropIndex(Table table, SecondaryIndex index, BackgroundJob job) {
         return Promise.all(
                         table.rules().slots().prefixes(),
-                        slot -> {
-                            Bytes entries = slot.concat(RowKeys.space(index.id()));
-                            return deleteRange(table, new KeyRange(entries, entries.prefixEnd()));
-                        })
-                .then(_ ->
-                        catalog.record(
-                                table.definition(),
-                                now ->
-                                        now.with(
-                                                now.progress()
-                                                        .withDropping(
-                                                                now.progress().dropping().stream()
-                                                                        .filter(each ->
-                                                                                each.id()
-                                                                                        != index
-                                                                                                .id())
-                                                                        .toList()))));
+                        slot -> deleteEntries(table, slot, index, job))
+                .then(_ -> catalog.record(table.definition(), now -> withDropped(index, now)));
     }
 
-    /// The read before it checks the incarnation, which a deletion of a range does not know.
-    private Promise<Nothing> deleteRange(Table table, KeyRange range) {
+    private static TableDefinition withDropped(SecondaryIndex index, TableDefinition now) {
+        var left = now.progress().dropping().stream().filter(each -> each.id() != index.id());
+        return now.with(now.progress().withDropping(left.toList()));
+    }
+
+    /// The read before each batch checks the incarnation, which a deletion of a range does not know.
+    private Promise<Nothing> deleteEntries(Table table, Bytes slot, SecondaryIndex index, BackgroundJob job) {
+        Bytes entries = slot.concat(RowKeys.space(index.id()));
+        KeyRange range = new KeyRange(entries, entries.prefixEnd());
         KeyRange[] rest = {range};
-        return background
-                .call(table, QueuePrograms.read(table.rules(), Partitions.prefixOf(range.from())))
-                .then(_ ->
-                        Promise.until(() ->
-                                background
-                                        .output(
-                                                table.entry().id(),
-                                                Storage.LATEST,
-                                                new Command.Program(
-                                                        Requests.UNNUMBERED,
-                                                        RangePrograms.delete(rest[0])))
-                                        .map(output -> {
-                                            Optional<KeyRange> left =
-                                                    RangePrograms.Progress.decode(output)
-                                                            .rest(range);
-                                            rest[0] = left.orElse(range);
-                                            return left.isEmpty();
-                                        })));
+        return inBatches(job, slot, _ ->
+                background.call(table, QueuePrograms.read(table.rules(), slot))
+                        .then(_ -> deleteSome(table, rest[0]))
+                        .map(progress -> {
+                            rest[0] = progress.rest(range).orElse(range);
+                            return progress.rest(range).isEmpty();
+                        }));
+    }
+
+    private Promise<RangePrograms.Progress> deleteSome(Table table, KeyRange range) {
+        var deletion = new Command.Program(Requests.UNNUMBERED, RangePrograms.delete(range));
+        return background.output(table.entry().id(), Storage.LATEST, deletion).map(RangePrograms.Progress::decode);
     }
 }

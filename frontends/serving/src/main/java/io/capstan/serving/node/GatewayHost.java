@@ -1,5 +1,6 @@
 package io.capstan.serving.node;
 
+import io.capstan.serving.cluster.BackgroundJobs;
 import io.capstan.client.Requester;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.GatewayAddresses;
@@ -115,8 +116,7 @@ public final class GatewayHost {
                 loop,
                 view,
                 new PortCluster(loop, view, foreground, Requester.FOREGROUND),
-                background,
-                users,
+                background, new BackgroundJobs(loop, host.jobLeases()), users,
                 host.memory(),
                 backpressure,
                 counter);
@@ -127,8 +127,7 @@ public final class GatewayHost {
             GatewayLoop loop,
             ClusterView view,
             PortCluster cluster,
-            Cluster background,
-            Users users,
+            Cluster background, BackgroundJobs jobs, Users users,
             NodeMemory memory,
             Backpressure backpressure,
             RequestCounter counter)

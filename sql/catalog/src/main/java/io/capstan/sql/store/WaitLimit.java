@@ -20,7 +20,7 @@ public interface WaitLimit {
 
     /// Long work has spent this time on one batch, and has no transaction open. Work that nobody
     /// waits for may pause here.
-    default void batchEnded(long micros) {}
+    default void batchEnded(long micros, int rows) {}
 
     /// Whether the caller is on the event loop, and repeats a read, lock, commit or rollback after
     /// its [Suspension]. Before a read or lock it [undoes][KvTransaction#rollbackTo] the

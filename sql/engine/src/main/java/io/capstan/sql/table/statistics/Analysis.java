@@ -49,10 +49,10 @@ record Analysis(
         for (boolean more = true; more; ) {
             long startMicros = database.unixMicros();
             RangeScan.Result page = pages.next(() -> ScanProgram.NONE);
-            if (page instanceof RangeScan.Entries(List<KvPage.Entry> entries))
-                entries.forEach(sample::add);
+            List<KvPage.Entry> entries = page instanceof RangeScan.Entries(var found) ? found : List.of();
+            entries.forEach(sample::add);
             more = page != null;
-            endBatch(database, startMicros);
+            endBatch(database, startMicros, entries.size());
         }
         List<KvPage.Entry> rows = sample.rows();
         List<ColumnStatistics> columns =
@@ -80,14 +80,14 @@ record Analysis(
                 analysis.add(format.decode(row.key(), row.value(), wanted)[position]);
             int listLength = Math.min(MAX_LIST_LENGTH, MAX_LISTED_VALUES / table.columns().size());
             columns.add(analysis.finish(tableRows, listLength));
-            endBatch(database, startMicros);
+            endBatch(database, startMicros, 0);
         }
         return columns;
     }
 
-    private static void endBatch(Database database, long startMicros) {
+    private static void endBatch(Database database, long startMicros, int rows) {
         database.waitLimit().check();
-        database.waitLimit().batchEnded(database.unixMicros() - startMicros);
+        database.waitLimit().batchEnded(database.unixMicros() - startMicros, rows);
     }
 
     /// Stores it for all nodes, unless the table has lost these rows meanwhile.

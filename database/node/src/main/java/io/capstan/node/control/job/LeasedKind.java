@@ -1,0 +1,49 @@
+package io.capstan.node.control.job;
+
+import io.capstan.core.catalog.Job;
+import java.util.stream.Stream;
+import java.util.Locale;
+import java.time.Duration;
+
+/// The kinds of jobs that a front end runs under a lease. Their words are stored.
+public enum LeasedKind {
+    INDEX(1, Duration.ZERO),
+
+    /// A batch of deletions occupies the loop of every replica. Without rests, they left pgbench a
+    /// fifth of its speed until a million rows were gone.
+    CLEANUP(19, Duration.ZERO),
+
+    /// Reads occupy only one replica.
+    STATISTICS(4, Duration.ofSeconds(1)),
+
+    SWEEP(1, Duration.ofSeconds(1));
+
+    private static final Duration MAX_REST = Duration.ofSeconds(2);
+
+    private final int restPerBatchTime;
+
+    /// Short runs of frequent work get no row, because every node would fetch it.
+    private final Duration listedAfter;
+
+    LeasedKind(int restPerBatchTime, Duration listedAfter) {
+        this.restPerBatchTime = restPerBatchTime;
+        this.listedAfter = listedAfter;
+    }
+
+    /// The pacing rule. Batches take longer in a busy cluster, so the job then rests longer too.
+    public Duration restAfter(long batchNanos) {
+        return Duration.ofNanos(Math.clamp(batchNanos * restPerBatchTime, 0, MAX_REST.toNanos()));
+    }
+
+    public Duration listedAfter() {
+        return listedAfter;
+    }
+
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    public static boolean includes(Job job) {
+        return Stream.of(values()).anyMatch(kind -> kind.word().equals(job.kind()));
+    }
+}

@@ -1,0 +1,29 @@
+package io.capstan.serving.cluster;
+
+import java.util.TreeMap;
+import java.util.SortedMap;
+import java.util.List;
+import java.time.Duration;
+import io.capstan.node.control.job.LeasedKind;
+import io.capstan.node.control.JobLeases;
+
+/// The [BackgroundJob]s of a gateway, by their descriptions.
+public final class BackgroundJobs {
+    /// Long enough for the end of a job to be stored.
+    private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
+
+    private final GatewayLoop loop;
+    private final JobLeases leases;
+    private final SortedMap<String, BackgroundJob> jobs = new TreeMap<>();
+
+    public BackgroundJobs(GatewayLoop loop, JobLeases leases) {
+        this.loop = loop;
+        this.leases = leases;
+    }
+
+    public void request(LeasedKind kind, String description, BackgroundJob.Work work) {
+        for (BackgroundJob job : List.copyOf(jobs.values()))
+            if (job.isIdleFor(FORGET_AFTER) && jobs.remove(job.description(), job)) leases.remove(job);
+        jobs.computeIfAbsent(description, _ -> new BackgroundJob(loop, leases, kind, description, Duration.ZERO)).request(work);
+    }
+}
