@@ -250,7 +250,9 @@ public final class NodeRunner implements AutoCloseable {
                             memory,
                             new TemporaryFolder(settings.data(), settings.sql().temporaryBytes()),
                             openSessions,
-                            new PeerSessions(this::status, new PeerHttp(security)), host.jobLeases(), settings.host().name());
+                            new PeerSessions(this::status, new PeerHttp(security)),
+                            host.jobLeases(),
+                            settings.host().name());
             var sqlPort = settings.sql().listener().within(memory);
             sql = register(new NodeSql(sqlSessions, sqlPort, security, telemetry));
             admin.mountBalance(() -> loop.query(host, Host::balance));

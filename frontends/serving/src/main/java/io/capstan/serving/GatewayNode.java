@@ -1,8 +1,8 @@
 package io.capstan.serving;
 
-import io.capstan.serving.cluster.BackgroundJobs;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.BackgroundJobs;
 import io.capstan.serving.cluster.Backpressure;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.cluster.ClusterView;
@@ -32,8 +32,11 @@ public interface GatewayNode {
 
     /// Whether no live node with this gateway has a lower id. That node looks for jobs to request.
     default boolean isFirstGateway() {
- return view().nodes().stream().filter(each -> each.isAlive() && each.address(kind()).isPresent()).limit(1).allMatch(first -> first.id().equals(view().self()));
- }
+        return view().nodes().stream()
+                .filter(each -> each.isAlive() && each.address(kind()).isPresent())
+                .limit(1)
+                .allMatch(first -> first.id().equals(view().self()));
+    }
 
     Users users();
 

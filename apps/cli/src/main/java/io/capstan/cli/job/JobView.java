@@ -1,19 +1,19 @@
 package io.capstan.cli.job;
 
-import io.capstan.node.control.job.LeasedKind;
-import io.capstan.core.catalog.JobKeys;
 import io.capstan.cli.common.TextTable;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobEntry;
+import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.json.JsonObject;
+import io.capstan.node.control.job.LeasedKind;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -41,7 +41,8 @@ public record JobView(
         RemovalFormatter removals = RemovalFormatter.of(catalog);
         SortedMap<Long, JobView> numbered = new TreeMap<>();
         List<Long> paused = JobKeys.idsUnder(JobKeys.PAUSED, catalog.rows(JobKeys.PAUSED));
-        for (JobEntry job : removals.jobs()) numbered.put(job.id(), of(job, paused.contains(job.id()), removals));
+        for (JobEntry job : removals.jobs())
+            numbered.put(job.id(), of(job, paused.contains(job.id()), removals));
         for (Job job : ClusterJobs.all(catalog)) numbered.put(job.id(), of(job));
         return Stream.concat(numbered.values().stream(), alterations(catalog)).toList();
     }
@@ -52,7 +53,9 @@ public record JobView(
                 job.kind(),
                 job.description(),
                 job.state(),
-                job.total() > 0 ? job.done() + " of " + job.total() : job.done() > 0 ? job.done() + " so far" : "",
+                job.total() > 0
+                        ? job.done() + " of " + job.total()
+                        : job.done() > 0 ? job.done() + " so far" : "",
                 job.detail(),
                 Optional.of(job));
     }
@@ -155,7 +158,9 @@ public record JobView(
                         .put("progress", progress)
                         .put("detail", detail)
                         .put("automatic", isAutomatic())
-                        .put("cancellable", canStop() && record.filter(LeasedKind::includes).isEmpty());
+                        .put(
+                                "cancellable",
+                                canStop() && record.filter(LeasedKind::includes).isEmpty());
         record.ifPresent(job ->
                 json.put("needsDecision", job.needsDecision())
                         .put("done", job.done())
@@ -167,12 +172,14 @@ public record JobView(
     }
 
     private boolean isOpenRemoval() {
-        return List.of("remove", "replace").contains(kind) && (state == Job.State.RUNNING || state == Job.State.PAUSED);
+        return List.of("remove", "replace").contains(kind)
+                && (state == Job.State.RUNNING || state == Job.State.PAUSED);
     }
 
     private boolean canStop() {
-        return isOpenRemoval() || record.filter(job -> job.cancellable() && !job.hasEnded() && !job.isUndoing())
-                .isPresent();
+        return isOpenRemoval()
+                || record.filter(job -> job.cancellable() && !job.hasEnded() && !job.isUndoing())
+                        .isPresent();
     }
 
     private static String instant(HybridTime time) {

@@ -8,6 +8,7 @@ import io.capstan.etcd.EtcdGateway;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.host.Host;
 import io.capstan.server.listener.Listener;
+import io.capstan.server.listener.NodeLoop;
 import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;

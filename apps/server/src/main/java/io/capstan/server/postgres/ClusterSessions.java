@@ -1,12 +1,5 @@
 package io.capstan.server.postgres;
 
-import java.util.function.Predicate;
-import java.time.Duration;
-import io.capstan.sql.store.WaitLimit;
-import io.capstan.node.control.job.LeasedKind;
-import io.capstan.node.control.JobLeases;
-import io.capstan.server.gateway.NodeLoop;
-import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
@@ -14,23 +7,30 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.node.Protocols;
+import io.capstan.node.control.JobLeases;
+import io.capstan.node.control.job.LeasedKind;
+import io.capstan.server.listener.NodeLoop;
 import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.memory.TemporaryFiles;
 import io.capstan.sql.session.Engine;
+import io.capstan.sql.store.WaitLimit;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.SqlTableNames;
 import io.capstan.sqlstore.VersionCopies;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /// Opens SQL sessions on the data of the node's cluster.
 ///
@@ -68,7 +68,9 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             NodeMemory nodeMemory,
             TemporaryFiles files,
             NodeSessions local,
-            PeerSessions peers, JobLeases leases, String nodeName) {
+            PeerSessions peers,
+            JobLeases leases,
+            String nodeName) {
         this.local = local;
         this.peers = peers;
         memory =
@@ -94,10 +96,12 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         // Each node counts the changes of its own sessions.
         String analyzes = "analyze the SQL tables that were changed through " + nodeName;
         var cleanup = new BackgroundJob(loop, leases, LeasedKind.CLEANUP, cleans, CLEANUP_DELAY);
-        var statistics = new BackgroundJob(loop, leases, LeasedKind.STATISTICS, analyzes, STATISTICS_DELAY);
-        jobs = List.of(
-                onThread(cleanup, limit -> engine.removeUnusedStorage(quiet, limit)),
-                onThread(statistics, limit -> engine.updateStatistics(quiet, limit)));
+        var statistics =
+                new BackgroundJob(loop, leases, LeasedKind.STATISTICS, analyzes, STATISTICS_DELAY);
+        jobs =
+                List.of(
+                        onThread(cleanup, limit -> engine.removeUnusedStorage(quiet, limit)),
+                        onThread(statistics, limit -> engine.updateStatistics(quiet, limit)));
         store =
                 new ClusterStore(
                         client, keyspaces, copies, this::requestJobs, limits.maxSnapshotAge());
@@ -111,10 +115,13 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     }
 
     private SqlJob onThread(BackgroundJob job, Predicate<WaitLimit> work) {
-        return new SqlJob(loop, job, limit -> {
-            REQUESTER.set(Requester.BACKGROUND);
-            return work.test(limit);
-        });
+        return new SqlJob(
+                loop,
+                job,
+                limit -> {
+                    REQUESTER.set(Requester.BACKGROUND);
+                    return work.test(limit);
+                });
     }
 
     private void requestJobs() {
@@ -161,7 +168,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     @Override
     public void close() {
         loop.close();
- jobs.forEach(SqlJob::stop);
+        jobs.forEach(SqlJob::stop);
         copies.stop();
         client.close();
     }

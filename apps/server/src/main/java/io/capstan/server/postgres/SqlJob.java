@@ -1,14 +1,14 @@
 package io.capstan.server.postgres;
 
-import java.util.function.Predicate;
-import java.util.concurrent.Semaphore;
 import io.capstan.client.Promise;
-import io.capstan.sql.error.SqlState;
-import io.capstan.sql.error.SqlException;
-import io.capstan.sql.store.KvException;
-import io.capstan.serving.cluster.GatewayLoop;
-import io.capstan.sql.store.WaitLimit;
 import io.capstan.serving.cluster.BackgroundJob;
+import io.capstan.serving.cluster.GatewayLoop;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.WaitLimit;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 
 /// Runs SQL's blocking work as a [BackgroundJob], on a thread of its own.
 final class SqlJob implements WaitLimit {
@@ -40,9 +40,10 @@ final class SqlJob implements WaitLimit {
         requested = false;
         Promise<Boolean> ended = new Promise<>();
         Thread.startVirtualThread(() ->
-                Promise.from(() -> Promise.of(run())).whenDone(
-                        finished -> loop.execute(() -> ended.complete(finished)),
-                        defect -> loop.execute(() -> ended.fail(defect))));
+                Promise.from(() -> Promise.of(run()))
+                        .whenDone(
+                                finished -> loop.execute(() -> ended.complete(finished)),
+                                defect -> loop.execute(() -> ended.fail(defect))));
         return ended;
     }
 

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.server.Addresses;
 import io.capstan.server.listener.Listener;
 import io.capstan.server.listener.ListenerSettings;
+import io.capstan.server.listener.NodeLoop;
 import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;

@@ -1,6 +1,5 @@
 package io.capstan.node.control;
 
-import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.ClusterSettings;
@@ -8,6 +7,7 @@ import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntry.State;
 import io.capstan.core.catalog.JobEntry.Work;
 import io.capstan.core.catalog.JobEntryCodec;
+import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;

@@ -1,21 +1,21 @@
 package io.capstan.node.control;
 
-import java.util.TreeSet;
-import java.util.TreeMap;
-import java.util.SortedSet;
-import java.util.SortedMap;
-import java.util.Optional;
-import java.util.List;
-import java.util.stream.Stream;
-import io.capstan.core.format.Feature;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.Job;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.catalog.Catalog;
-import io.capstan.node.control.job.NodeWatch;
-import io.capstan.node.control.job.NewJob;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.control.job.LeasedKind;
-import io.capstan.core.catalog.Job;
+import io.capstan.node.control.job.NewJob;
+import io.capstan.node.control.job.NodeWatch;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Keeps the rows of the jobs that front ends run. A job's description identifies it, and its data
 /// names the node that holds its lease. The lease lasts until that node is considered dead; then
@@ -87,7 +87,9 @@ public final class JobLeases {
 
     /// Whether the job is paused, or another live node runs it.
     public boolean mustWait(Worker worker) {
-        return rowOf(worker).filter(job -> job.state() == Job.State.PAUSED || runsElsewhere(job)).isPresent();
+        return rowOf(worker)
+                .filter(job -> job.state() == Job.State.PAUSED || runsElsewhere(job))
+                .isPresent();
     }
 
     boolean hasWork() {
@@ -101,13 +103,24 @@ public final class JobLeases {
             if (job.state() == Job.State.PAUSED || runsElsewhere(job)) continue;
             long ageMillis = turn.now().hybrid().millis() - job.updated().millis();
             Job next = next(job, ageMillis);
-            if (next.hasEnded() || (!next.equals(job) && ageMillis >= WRITE_INTERVAL_MILLIS)) steps.save(turn, next);
+            if (next.hasEnded() || (!next.equals(job) && ageMillis >= WRITE_INTERVAL_MILLIS))
+                steps.save(turn, next);
         }
         if (Jobs.unfinished(catalog).size() >= MAX_LISTED) unlisted.clear();
         unlisted.retainAll(workers.keySet());
-        List<NewJob> jobs = unlisted.stream().map(workers::get)
-                .map(its -> new NewJob(its.kind().word(), its.description(), List.of(), data(self), true)).toList();
-        JobStart.ofPossible(catalog, turn.now(), jobs).ifPresent(start -> writes.start(turn, start));
+        List<NewJob> jobs =
+                unlisted.stream()
+                        .map(workers::get)
+                        .map(its ->
+                                new NewJob(
+                                        its.kind().word(),
+                                        its.description(),
+                                        List.of(),
+                                        data(self),
+                                        true))
+                        .toList();
+        JobStart.ofPossible(catalog, turn.now(), jobs)
+                .ifPresent(start -> writes.start(turn, start));
     }
 
     private Job next(Job job, long ageMillis) {

@@ -1,7 +1,5 @@
 package io.capstan.node.control;
 
-import io.capstan.node.control.job.LeasedKind;
-import io.capstan.core.format.Feature;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.catalog.CatalogKeys;
@@ -12,6 +10,7 @@ import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.catalog.TableCopy;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
@@ -33,6 +32,7 @@ import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.job.DrainJob;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.control.job.LeaderJob;
+import io.capstan.node.control.job.LeasedKind;
 import io.capstan.node.control.job.MoveJob;
 import io.capstan.node.control.job.NewJob;
 import io.capstan.node.control.job.NodeStates;
@@ -70,8 +70,16 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
         if (job == null)
             return refuse(
                     read, ErrorCode.MALFORMED, "there is no job " + id + "; see capstan job list");
-        if (request.action() == ControlJob.Action.CANCEL && LeasedKind.includes(job) && !job.hasEnded())
-            return refuse(read, ErrorCode.MALFORMED, "job " + id + " would begin again if it were cancelled; to stop it, run: capstan job pause " + id);
+        if (request.action() == ControlJob.Action.CANCEL
+                && LeasedKind.includes(job)
+                && !job.hasEnded())
+            return refuse(
+                    read,
+                    ErrorCode.MALFORMED,
+                    "job "
+                            + id
+                            + " would begin again if it were cancelled; to stop it, run: capstan job pause "
+                            + id);
         Job.State wanted =
                 switch (request.action()) {
                     case PAUSE -> Job.State.PAUSED;
@@ -114,18 +122,32 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
         if (early.isPresent()) return refuse(read, early.get().code(), early.get().message());
         JobEntry next =
                 switch (action) {
-                    case PAUSE -> removal.withState(JobEntry.State.RUNNING, "to continue, run: capstan job resume " + id);
+                    case PAUSE ->
+                            removal.withState(
+                                    JobEntry.State.RUNNING,
+                                    "to continue, run: capstan job resume " + id);
                     case RESUME -> removal.withState(JobEntry.State.RUNNING, "");
                     case CANCEL -> removal.withState(JobEntry.State.FAILED, "cancelled");
                 };
         if (!removal.isRunning() && !removal.equals(next))
-            return refuse(read, ErrorCode.MALFORMED, "job " + id + " has ended already; see capstan job show " + id);
+            return refuse(
+                    read,
+                    ErrorCode.MALFORMED,
+                    "job " + id + " has ended already; see capstan job show " + id);
         boolean pauses = action == ControlJob.Action.PAUSE;
-        Mutation mark = pauses ? new Mutation.Put(JobKeys.paused(id), Bytes.EMPTY) : new Mutation.Delete(JobKeys.paused(id));
+        Mutation mark =
+                pauses
+                        ? new Mutation.Put(JobKeys.paused(id), Bytes.EMPTY)
+                        : new Mutation.Delete(JobKeys.paused(id));
         String description = "remove " + catalog.nameOf(removal.work().node());
-        Job shown = new NewJob("remove", description, List.of(), Bytes.EMPTY, false).started(id, now.hybrid());
+        Job shown =
+                new NewJob("remove", description, List.of(), Bytes.EMPTY, false)
+                        .started(id, now.hybrid());
         if (pauses) shown = shown.withState(Job.State.PAUSED);
-        return answer(next.isRunning() ? shown : shown.cancelled(), List.of(JobCreation.put(next), mark), read);
+        return answer(
+                next.isRunning() ? shown : shown.cancelled(),
+                List.of(JobCreation.put(next), mark),
+                read);
     }
 
     private ClusterOperation onShard(

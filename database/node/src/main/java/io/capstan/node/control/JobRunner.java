@@ -94,8 +94,8 @@ public final class JobRunner implements CatalogActor {
     }
 
     public JobLeases leases() {
- return leases;
- }
+        return leases;
+    }
 
     /// A local replica reports the leader of its shard. Returns whether there is something to do.
     public boolean leadership(ShardId shard, NodeId leader) {
@@ -134,7 +134,7 @@ public final class JobRunner implements CatalogActor {
         for (Job move : MoveJob.towards(catalog, self))
             MoveJob.atTarget(catalog, move, disk).ifPresent(next -> steps.save(turn, next));
         leases.advance(turn, steps);
- long pauseNanos = (isBusy() ? PAUSE : LONG_PAUSE).toNanos();
+        long pauseNanos = (isBusy() ? PAUSE : LONG_PAUSE).toNanos();
         if (hasWorkAsLeader()) pauseNanos = Math.min(pauseNanos, lead(turn));
         out.schedule(ADVANCE, Duration.ofNanos(pauseNanos));
     }

@@ -177,8 +177,7 @@ final class JobSteps {
         for (JobSource source : sources)
             if (source.isOn(catalog)) proposed.addAll(source.propose(context));
         JobStart.ofPossible(catalog, turn.now(), proposed)
-                .ifPresent(start ->
-                        writes.start(turn, start));
+                .ifPresent(start -> writes.start(turn, start));
     }
 
     /// Returns whether the call was a job's step.

@@ -1,6 +1,5 @@
 package io.capstan.node.control;
 
-import io.capstan.node.control.job.ReplicaMove;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -15,6 +14,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.job.Jobs;
+import io.capstan.node.control.job.ReplicaMove;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,8 +26,6 @@ final class MemberChanges {
     /// The most shards that change their members at once: each one fills a replica from a snapshot,
     /// and the cluster must go on serving. The others wait.
     static final int MAX_MOVES = 4;
-
-    
 
     private record PendingMove(ShardId shard, boolean replicaExists) {}
 

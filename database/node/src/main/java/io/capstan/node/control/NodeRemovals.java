@@ -1,14 +1,5 @@
 package io.capstan.node.control;
 
-import java.util.TreeMap;
-import java.util.SortedMap;
-import io.capstan.core.policy.PolicyChange;
-import io.capstan.core.format.Feature;
-import io.capstan.node.control.job.JobContext;
-import io.capstan.node.control.job.NewJob;
-import io.capstan.node.control.job.MoveJob;
-import io.capstan.node.control.job.MovesOffNode.Move;
-import io.capstan.node.control.job.MovesOffNode;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
@@ -19,25 +10,34 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Localities;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.control.job.JobContext;
 import io.capstan.node.control.job.Jobs;
+import io.capstan.node.control.job.MoveJob;
+import io.capstan.node.control.job.MovesOffNode;
+import io.capstan.node.control.job.MovesOffNode.Move;
+import io.capstan.node.control.job.NewJob;
 import io.capstan.node.control.job.NodeStates;
 import io.capstan.node.control.job.NodeWatch;
 import io.capstan.node.control.job.ReplicaMove;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/// Runs the jobs of `node remove` and `node replace`: a drain ([MovesOffNode]), and a last step that
-/// removes the node. It also empties a removed node that a shard still names because of a manual
-/// member change or a recovery.
+/// Runs the jobs of `node remove` and `node replace`: a drain ([MovesOffNode]), and a last step
+/// that removes the node. It also empties a removed node that a shard still names because of a
+/// manual member change or a recovery.
 ///
 /// Each replica moves in a [MoveJob] if one can run. Otherwise the same change is asked for
 /// directly: below cluster version 14, and where a drain would wait for the lost node for ever.
@@ -56,7 +56,8 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
     void advance(Turn turn) {
         for (JobEntry job : List.copyOf(catalog.jobs())) if (isActive(job)) advance(turn, job);
         for (NodeEntry node : catalog.removed())
-            if (hasReplicas(node.id())) drain(turn, new JobEntry(0, new Work.Remove(node.id()), true, State.DONE, ""));
+            if (hasReplicas(node.id()))
+                drain(turn, new JobEntry(0, new Work.Remove(node.id()), true, State.DONE, ""));
     }
 
     private void advance(Turn turn, JobEntry job) {
@@ -88,7 +89,10 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
         String obstacle = "";
         for (ShardDescriptor shard : NodeStates.shardsOn(catalog, leaving)) {
             Optional<Job> other = Jobs.on(catalog, shard.shard());
-            obstacle = other.filter(its -> !isMoveOff(its, leaving)).map(NodeRemovals::waitingFor).orElse(obstacle);
+            obstacle =
+                    other.filter(its -> !isMoveOff(its, leaving))
+                            .map(NodeRemovals::waitingFor)
+                            .orElse(obstacle);
             if (other.isPresent() || changes.isChanging(shard)) continue;
             if (JobCreation.isShrinking(catalog, shard, leaving)) continue;
             boolean leaderless = catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS);
@@ -111,7 +115,9 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
     }
 
     private static boolean isMoveOff(Job job, NodeId node) {
-        return job.state() == Job.State.RUNNING && job.kind().equals(MoveJob.KIND) && MoveJob.from(job).equals(node);
+        return job.state() == Job.State.RUNNING
+                && job.kind().equals(MoveJob.KIND)
+                && MoveJob.from(job).equals(node);
     }
 
     /// Whether to go on without the data that only `from` has. For the job's own node the operator

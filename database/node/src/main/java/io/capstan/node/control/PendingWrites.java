@@ -1,7 +1,7 @@
 package io.capstan.node.control;
 
-import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;

@@ -26,8 +26,6 @@ record ReplicaPlacement(
                 catalog, Localities.in(catalog.rows()), places, HashRing.of(places));
     }
 
-    
-
     /// The nodes that can take replicas from `leaving`.
     static List<NodeId> candidates(Catalog catalog, Predicate<NodeId> alive, NodeId leaving) {
         return catalog.nodes().stream()
@@ -40,8 +38,6 @@ record ReplicaPlacement(
     PlacementRule ruleOf(ShardDescriptor shard) {
         return new PlacementRule(localities, Directory.placementOf(catalog.rows(), shard));
     }
-
-    
 
     /// The first node without any replica or spare of the shard.
     Optional<NodeId> nodeWithoutReplica(ShardDescriptor shard) {

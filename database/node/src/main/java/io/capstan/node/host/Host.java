@@ -1,6 +1,5 @@
 package io.capstan.node.host;
 
-import io.capstan.node.control.JobLeases;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.ClusterVersion;
@@ -18,6 +17,7 @@ import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.JobLeases;
 import io.capstan.node.control.balance.BalanceReport;
 import io.capstan.node.dispatch.AccessControl;
 import io.capstan.node.dispatch.ReaderJobs;

@@ -2,9 +2,9 @@ package io.capstan.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.ControlJob;
 import io.capstan.node.control.job.NodeStates;
-import io.capstan.core.request.AdminOperation;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,13 @@ class RemovalJobTest {
         cluster.node("n4").disk.setFreeBytes(8 << 20);
         cluster.world.run(Duration.ofSeconds(1));
         cluster.ask(new AdminOperation.RemoveNode(cluster.id("n3")));
-        cluster.await("the reason", catalog -> catalog.jobOn(cluster.id("n3")).orElseThrow().detail().contains("the disk of node n4 is full"));
+        cluster.await(
+                "the reason",
+                catalog ->
+                        catalog.jobOn(cluster.id("n3"))
+                                .orElseThrow()
+                                .detail()
+                                .contains("the disk of node n4 is full"));
     }
 
     @Test
@@ -36,7 +42,8 @@ class RemovalJobTest {
         assertNothingMovesAfter(ControlJob.Action.CANCEL);
 
         assertThat(NodeStates.takesReplicas(cluster.catalog(), cluster.id("n3"))).isTrue();
-        assertThat(cluster.refusal(new ControlJob(1, ControlJob.Action.RESUME))).contains("has ended");
+        assertThat(cluster.refusal(new ControlJob(1, ControlJob.Action.RESUME)))
+                .contains("has ended");
     }
 
     private void assertNothingMovesAfter(ControlJob.Action action) {

@@ -1,9 +1,5 @@
 package io.capstan.cql.catalog;
 
-import java.util.stream.Stream;
-import java.util.Optional;
-import io.capstan.node.control.job.LeasedKind;
-import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
@@ -19,19 +15,22 @@ import io.capstan.cql.schema.Table;
 import io.capstan.cql.store.RowStore;
 import io.capstan.cql.store.StoreFailure;
 import io.capstan.kernel.cell.RestoreMark;
+import io.capstan.node.control.job.LeasedKind;
 import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.serving.cluster.ClusterNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What follows a change of the schema: drops the tables that it no longer names or has never come
 /// to name, declares their replicas, and fills new indexes. The living CQL node with the least id
 /// requests the jobs, so another goes on if that one dies. All jobs may run twice.
 public final class SchemaJobs {
-    
 
     /// A change that has not claimed its new tables by then loses them, and must begin again.
     private static final Duration CLAIM_WAIT = Duration.ofMinutes(1);
@@ -42,7 +41,6 @@ public final class SchemaJobs {
     private final RowStore store;
     private final KeyspaceReplicas replicas;
     private final Set<String> awaitingClaim = new TreeSet<>();
-    
 
     public SchemaJobs(
             GatewayNode node,
@@ -68,16 +66,22 @@ public final class SchemaJobs {
         for (String table : follower.unclaimed())
             if (awaitingClaim.add(table))
                 node.loop().schedule(CLAIM_WAIT, () -> discardIfUnclaimed(table));
-        if (!follower.garbage().isEmpty()) request(LeasedKind.CLEANUP, "drop the tables that CQL no longer uses", this::drop);
+        if (!follower.garbage().isEmpty())
+            request(LeasedKind.CLEANUP, "drop the tables that CQL no longer uses", this::drop);
         if (follower.distrustsIndexes() || indexes().anyMatch(each -> !each.index.built()))
             request(LeasedKind.INDEX, "build the new indexes of CQL", this::build);
     }
 
     private void request(LeasedKind kind, String description, BackgroundJob.Work work) {
-        node.jobs().request(kind, description, job -> work.run(job)
-                .recover(RequestFailure.class, _ -> Promise.of(false))
-                .recover(StoreFailure.class, _ -> Promise.of(false))
-                .recover(CqlException.class, _ -> Promise.of(false)));
+        node.jobs()
+                .request(
+                        kind,
+                        description,
+                        job ->
+                                work.run(job)
+                                        .recover(RequestFailure.class, _ -> Promise.of(false))
+                                        .recover(StoreFailure.class, _ -> Promise.of(false))
+                                        .recover(CqlException.class, _ -> Promise.of(false)));
     }
 
     /// Until a restore has ended, the schema does not describe the tables.
@@ -104,12 +108,14 @@ public final class SchemaJobs {
                         List.of(
                                 new Mutation.Delete(SchemaRows.unclaimed(table)),
                                 new Mutation.Put(SchemaRows.garbage(table), Bytes.EMPTY)))
-                .always(() -> awaitingClaim.remove(table)).always(this::look);
+                .always(() -> awaitingClaim.remove(table))
+                .always(this::look);
     }
 
     private Promise<Boolean> drop(BackgroundJob job) {
         if (follower.garbage().isEmpty()) return Promise.of(true);
-        if (isRestoring() || !writer.isAnnounced(follower.schema().version(), ClusterNode::isAlive)) return Promise.of(false);
+        if (isRestoring() || !writer.isAnnounced(follower.schema().version(), ClusterNode::isAlive))
+            return Promise.of(false);
         String table = follower.garbage().getFirst();
         List<Mutation> forget = List.of(new Mutation.Delete(SchemaRows.garbage(table)));
         job.show(table);
@@ -123,13 +129,27 @@ public final class SchemaJobs {
     }
 
     private Promise<Boolean> build(BackgroundJob job) {
-        TableIndex next = indexes().filter(each -> !each.index.built() || follower.distrustsIndexes()).findFirst().orElse(null);
+        TableIndex next =
+                indexes()
+                        .filter(each -> !each.index.built() || follower.distrustsIndexes())
+                        .findFirst()
+                        .orElse(null);
         // A node that does not know the index would write rows without entries, even a dead one
         // that returns. A restore sets the version back, so a higher one proves nothing.
-        Optional<ClusterNode> behind = writer.gateways().filter(each -> follower.announcedBy(each.id()) != follower.schema().version()).findFirst();
-        if (next != null) job.show(next.table.keyspace() + "." + next.index.name() + behind.map(its -> " waits for node " + its.name()).orElse(""));
+        Optional<ClusterNode> behind =
+                writer.gateways()
+                        .filter(each ->
+                                follower.announcedBy(each.id()) != follower.schema().version())
+                        .findFirst();
+        if (next != null)
+            job.show(
+                    next.table.keyspace()
+                            + "."
+                            + next.index.name()
+                            + behind.map(its -> " waits for node " + its.name()).orElse(""));
         if (isRestoring() || behind.isPresent()) return Promise.of(next == null);
-        if (follower.distrustsIndexes()) return new IndexRenewal(node, follower, writer).run().map(_ -> false);
+        if (follower.distrustsIndexes())
+            return new IndexRenewal(node, follower, writer).run().map(_ -> false);
         if (next == null) return Promise.of(true);
         return store.buildIndex(Storage.of(next.table), Storage.of(next.table, next.index), job)
                 .then(_ -> writer.submit(schema -> markBuilt(schema, next.table, next.index)))
@@ -150,6 +170,4 @@ public final class SchemaJobs {
                                 .map(each -> each.equals(index) ? index.asBuilt() : each)
                                 .toList()));
     }
-
-    
 }

@@ -1,12 +1,12 @@
 package io.capstan.cql.store;
 
-import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.session.User;
 import java.util.ArrayList;

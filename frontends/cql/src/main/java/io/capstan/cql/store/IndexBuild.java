@@ -1,6 +1,5 @@
 package io.capstan.cql.store;
 
-import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
@@ -8,6 +7,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.serving.cluster.BackgroundJob;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,20 +19,23 @@ record IndexBuild(TableRequests requests, StoredIndex index, BackgroundJob job) 
     Promise<Nothing> run(TableEntry table) {
         Bytes[] after = {Bytes.EMPTY};
         job.expect(0);
-        return Promise.until(() -> job.batch(() -> indexPage(table, after[0])).map(next -> {
-            after[0] = next;
-            return next.isEmpty();
-        }));
+        return Promise.until(() ->
+                job.batch(() -> indexPage(table, after[0]))
+                        .map(next -> {
+                            after[0] = next;
+                            return next.isEmpty();
+                        }));
     }
 
     private Promise<Bytes> indexPage(TableEntry table, Bytes after) {
         var scan = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, PAGE_ROWS, after);
-        return requests.read(table, after, scan, Level.ALL).then(page -> writeEntries(page.rows()).map(_ -> page.continuation()));
+        return requests.read(table, after, scan, Level.ALL)
+                .then(page -> writeEntries(page.rows()).map(_ -> page.continuation()));
     }
 
     private Promise<Nothing> writeEntries(List<Row> rows) {
         job.advance(rows.size());
- IndexEntries entries = new IndexEntries(List.of(index));
+        IndexEntries entries = new IndexEntries(List.of(index));
         for (Row row : rows)
             entries.add(row.key(), Cells.decode(row.value()).live(requests.nowSeconds()));
         List<RowWrite> writes = new ArrayList<>();

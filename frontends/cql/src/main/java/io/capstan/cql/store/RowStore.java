@@ -1,9 +1,9 @@
 package io.capstan.cql.store;
 
-import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.core.locality.DeclaredReplicas;
+import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.serving.session.User;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -6,8 +6,6 @@ import static io.capstan.cql.store.Stores.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.capstan.node.control.job.LeasedKind;
-import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
@@ -17,7 +15,9 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.node.control.job.LeasedKind;
 import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.BackgroundJob;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -196,7 +196,13 @@ class ClusterRowStoreTest {
         stores.write(
                 1, Level.ONE, set(table, "p", "a", 1, "x", 1), set(table, "q", "a", 1, "y", 1));
         stores.create(INDEX.name(), true);
-        var job = new BackgroundJob(stores.cluster.gateways().node(2).loop(), stores.cluster.world().node(2).host().jobLeases(), LeasedKind.INDEX, "build", Duration.ZERO);
+        var job =
+                new BackgroundJob(
+                        stores.cluster.gateways().node(2).loop(),
+                        stores.cluster.world().node(2).host().jobLeases(),
+                        LeasedKind.INDEX,
+                        "build",
+                        Duration.ZERO);
         assertEquals(StoreOutcome.DONE, stores.await(stores.at(2).buildIndex(table, INDEX, job)));
         assertEquals(
                 List.of("p/a 1=x"),

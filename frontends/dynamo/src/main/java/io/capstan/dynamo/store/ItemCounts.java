@@ -1,9 +1,5 @@
 package io.capstan.dynamo.store;
 
-import io.capstan.dynamo.value.ApiException;
-import io.capstan.node.control.job.LeasedKind;
-import io.capstan.serving.cluster.BackgroundJobs;
-import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
@@ -11,9 +7,13 @@ import io.capstan.dynamo.program.ReadProgram;
 import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.table.WriteRules;
+import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.ValueCodec;
 import io.capstan.json.Json;
+import io.capstan.node.control.job.LeasedKind;
+import io.capstan.serving.cluster.BackgroundJob;
+import io.capstan.serving.cluster.BackgroundJobs;
 import java.time.Duration;
 import java.util.LongSummaryStatistics;
 import java.util.SortedMap;
@@ -32,10 +32,10 @@ public final class ItemCounts {
     private final Catalog catalog;
     private final Items items;
     private final BackgroundJobs jobs;
- private boolean isCounting;
+    private boolean isCounting;
 
     ItemCounts(BackgroundJobs jobs, Catalog catalog, Items items) {
- this.jobs = jobs;
+        this.jobs = jobs;
         this.catalog = catalog;
         this.items = items;
     }
@@ -50,16 +50,26 @@ public final class ItemCounts {
                         : table.definition().createdMillis();
         if (isCounting || now - last < PERIOD.toMillis()) return;
         isCounting = true;
-        jobs.request(LeasedKind.STATISTICS, "count the items of DynamoDB tables", job ->
-                count(table, job).then(counts -> store(table, counts.put("Millis", now)))
-                        .always(() -> isCounting = false)
-                        .map(_ -> true)
-                        .recover(ApiException.class, _ -> Promise.of(true)));
+        jobs.request(
+                LeasedKind.STATISTICS,
+                "count the items of DynamoDB tables",
+                job ->
+                        count(table, job)
+                                .then(counts -> store(table, counts.put("Millis", now)))
+                                .always(() -> isCounting = false)
+                                .map(_ -> true)
+                                .recover(ApiException.class, _ -> Promise.of(true)));
     }
 
     private Promise<?> store(Table table, Json.Obj counts) {
         long incarnation = table.rules().incarnation();
-        return catalog.change(table.name(), found -> found.map(each -> each.rules().incarnation() == incarnation ? each.withSetting(SETTING, counts) : each));
+        return catalog.change(
+                table.name(),
+                found ->
+                        found.map(each ->
+                                each.rules().incarnation() == incarnation
+                                        ? each.withSetting(SETTING, counts)
+                                        : each));
     }
 
     private Promise<Json.Obj> count(Table table, BackgroundJob job) {
@@ -68,16 +78,17 @@ public final class ItemCounts {
         KeyRange all = RowKeys.segment(rules.slots(), 0, 0, 1);
         Bytes[] from = {all.from()};
         return Promise.until(() ->
-                        job.batch(() -> items.page(
-                                        table,
-                                        new ReadProgram.Range(
-                                                0,
-                                                from[0],
-                                                all.until(),
-                                                false,
-                                                ReadProgram.Range.MAX_ROWS,
-                                                PAGE_BYTES),
-                                        false))
+                        job.batch(() ->
+                                        items.page(
+                                                table,
+                                                new ReadProgram.Range(
+                                                        0,
+                                                        from[0],
+                                                        all.until(),
+                                                        false,
+                                                        ReadProgram.Range.MAX_ROWS,
+                                                        PAGE_BYTES),
+                                                false))
                                 .map(page -> {
                                     for (Bytes row : page.rows()) {
                                         Item item = ValueCodec.decode(row);
@@ -93,7 +104,7 @@ public final class ItemCounts {
                                                                         .itemSize());
                                     }
                                     job.advance(page.rows().size());
- from[0] = page.rest();
+                                    from[0] = page.rest();
                                     return page.rest().isEmpty();
                                 }))
                 .map(_ -> {

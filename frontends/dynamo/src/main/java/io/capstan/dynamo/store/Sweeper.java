@@ -1,8 +1,5 @@
 package io.capstan.dynamo.store;
 
-import java.util.ArrayList;
-import io.capstan.node.control.job.LeasedKind;
-import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
@@ -13,8 +10,11 @@ import io.capstan.dynamo.program.SlotCall;
 import io.capstan.dynamo.program.WriteProgram;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.value.ApiException;
+import io.capstan.node.control.job.LeasedKind;
 import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.BackgroundJob;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Finishes what a gateway left when it died, and delivers the changes that expiry has queued: it
@@ -36,7 +36,7 @@ public final class Sweeper {
     private final IndexDelivery delivery;
     private final Storage storage;
     private final ItemCounts counts;
-    
+
     private boolean isStopped;
 
     public Sweeper(
@@ -51,7 +51,11 @@ public final class Sweeper {
 
     public void start() {
         if (isStopped) return;
- node.loop().pause(PERIOD).then(_ -> look()).always(this::start).whenDone(_ -> {}, storage::reportIfDefect);
+        node.loop()
+                .pause(PERIOD)
+                .then(_ -> look())
+                .always(this::start)
+                .whenDone(_ -> {}, storage::reportIfDefect);
     }
 
     public void stop() {
@@ -77,28 +81,37 @@ public final class Sweeper {
                                 tables.add(new Table(definition, entry));
                             return true;
                         })
-                .then(_ ->
-                        Promise.forEach(tables, this::look));
+                .then(_ -> Promise.forEach(tables, this::look));
     }
 
     private Promise<?> look(Table table) {
         List<Bytes> slots = table.rules().slots().prefixes();
-        return node.loop().pause(TABLE_PAUSE).then(_ -> storage.bestEffort(Promise.all(slots, slot -> look(table, slot)), MAX_WAIT, List.of()));
+        return node.loop()
+                .pause(TABLE_PAUSE)
+                .then(_ ->
+                        storage.bestEffort(
+                                Promise.all(slots, slot -> look(table, slot)),
+                                MAX_WAIT,
+                                List.of()));
     }
 
     /// Any replica may say whether there is work: the next look finds what it did not know yet.
     private Promise<Nothing> look(Table table, Bytes slot) {
         String description = "deliver the queued changes of DynamoDB table " + table.name();
-        return storage.read(table, false, QueuePrograms.read(table.rules(), slot)).map(page -> {
-            if (page.hasPending() || !page.changes().isEmpty())
-                node.jobs().request(LeasedKind.SWEEP, description, job -> sweep(table, job));
-            return Nothing.NOTHING;
-        });
+        return storage.read(table, false, QueuePrograms.read(table.rules(), slot))
+                .map(page -> {
+                    if (page.hasPending() || !page.changes().isEmpty())
+                        node.jobs()
+                                .request(LeasedKind.SWEEP, description, job -> sweep(table, job));
+                    return Nothing.NOTHING;
+                });
     }
 
     /// After a failure the next look requests it again, with the table's definition as it is then.
     private Promise<Boolean> sweep(Table table, BackgroundJob job) {
-        return Promise.all(table.rules().slots().prefixes(), slot -> Promise.until(() -> job.batch(() -> sweep(table, slot, job))))
+        return Promise.all(
+                        table.rules().slots().prefixes(),
+                        slot -> Promise.until(() -> job.batch(() -> sweep(table, slot, job))))
                 .map(_ -> true)
                 .recover(ApiException.class, _ -> Promise.of(true));
     }
@@ -113,7 +126,9 @@ public final class Sweeper {
                             node.view().allows(Feature.BOUNDED_STEPS)
                                     ? WriteProgram.numberWithinLimit(table.rules(), slot)
                                     : WriteProgram.numberPending(table.rules(), slot, List.of());
-                    return storage.call(table, numbering).then(_ -> delivery.drain(table, slot)).map(_ -> false);
+                    return storage.call(table, numbering)
+                            .then(_ -> delivery.drain(table, slot))
+                            .map(_ -> false);
                 });
     }
 }

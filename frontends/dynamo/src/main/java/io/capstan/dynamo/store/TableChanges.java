@@ -1,10 +1,5 @@
 package io.capstan.dynamo.store;
 
-import io.capstan.dynamo.value.ApiException;
-import java.util.function.Function;
-import io.capstan.node.control.job.LeasedKind;
-import io.capstan.serving.cluster.BackgroundJobs;
-import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.client.Requests;
@@ -17,12 +12,17 @@ import io.capstan.dynamo.table.IndexRebuild;
 import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.table.TableDefinition;
+import io.capstan.dynamo.value.ApiException;
 import io.capstan.kernel.program.RangePrograms;
+import io.capstan.node.control.job.LeasedKind;
 import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.BackgroundJob;
+import io.capstan.serving.cluster.BackgroundJobs;
 import io.capstan.serving.store.Definition.State;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Does the work that a table's definition still needs: creates or drops its Capstan table, gives
 /// its slots new rules, fills and deletes indexes.
@@ -35,15 +35,15 @@ public final class TableChanges {
 
     private final Catalog catalog;
     private final IndexDelivery delivery;
-    
+
     private final Storage background;
     private final BackgroundJobs jobs;
 
     public TableChanges(GatewayNode node, Catalog catalog, IndexDelivery delivery) {
         this.catalog = catalog;
- this.jobs = node.jobs();
+        this.jobs = node.jobs();
         this.delivery = delivery;
-        
+
         this.background = new Storage(node.background(), node.loop());
     }
 
@@ -59,10 +59,13 @@ public final class TableChanges {
     }
 
     void finish(String name) {
-        jobs.request(LeasedKind.INDEX, "update the indexes of DynamoDB table " + name, job ->
-                Promise.until(() -> catalog.find(name).then(found -> step(found, job)))
-                        .map(_ -> true)
-                        .recover(ApiException.class, _ -> Promise.of(false)));
+        jobs.request(
+                LeasedKind.INDEX,
+                "update the indexes of DynamoDB table " + name,
+                job ->
+                        Promise.until(() -> catalog.find(name).then(found -> step(found, job)))
+                                .map(_ -> true)
+                                .recover(ApiException.class, _ -> Promise.of(false)));
     }
 
     private static boolean isShort(TableDefinition definition) {
@@ -81,18 +84,21 @@ public final class TableChanges {
         return switch (definition.state()) {
             case CREATING, DELETING -> catalog.settle(definition);
             case ACTIVE -> tableOf(definition).then(this::install);
-};
-}
+        };
+    }
 
-private Promise<Table> tableOf(TableDefinition definition) {
-        return catalog.entryOf(definition.name()).map(entry -> new Table(definition, entry.orElseThrow(Storage::notFound)));
+    private Promise<Table> tableOf(TableDefinition definition) {
+        return catalog.entryOf(definition.name())
+                .map(entry -> new Table(definition, entry.orElseThrow(Storage::notFound)));
     }
 
     private Promise<Optional<TableDefinition>> changeIndex(Table table, BackgroundJob job) {
         TableDefinition.Progress progress = table.definition().progress();
         if (!progress.changesIndex()) return catalog.record(table.definition(), IndexRebuild::next);
         job.expect(table.rules().slots().prefixes().size());
-        return progress.dropping().isEmpty() ? fill(table, job) : dropIndex(table, progress.dropping().getFirst(), job);
+        return progress.dropping().isEmpty()
+                ? fill(table, job)
+                : dropIndex(table, progress.dropping().getFirst(), job);
     }
 
     private Promise<Optional<TableDefinition>> install(Table table) {
@@ -112,7 +118,11 @@ private Promise<Table> tableOf(TableDefinition definition) {
                         rest ->
                                 Promise.until(() ->
                                         rest.hasNext()
-                                                ? inBatches(job, rest.next(), slot -> fill(table, slot)).map(_ -> false)
+                                                ? inBatches(
+                                                                job,
+                                                                rest.next(),
+                                                                slot -> fill(table, slot))
+                                                        .map(_ -> false)
                                                 : Promise.of(true)))
                 .then(_ ->
                         catalog.record(
@@ -124,21 +134,28 @@ private Promise<Table> tableOf(TableDefinition definition) {
     }
 
     /// Repeats a step until it says that the slot is done.
-    private static Promise<Nothing> inBatches(BackgroundJob job, Bytes slot, Function<Bytes, Promise<Boolean>> step) {
-        return Promise.until(() -> job.batch(() -> step.apply(slot))).map(done -> {
-            job.advance(1);
-            return done;
-        });
+    private static Promise<Nothing> inBatches(
+            BackgroundJob job, Bytes slot, Function<Bytes, Promise<Boolean>> step) {
+        return Promise.until(() -> job.batch(() -> step.apply(slot)))
+                .map(done -> {
+                    job.advance(1);
+                    return done;
+                });
     }
 
     private Promise<Boolean> fill(Table table, Bytes slot) {
         TableDefinition.Progress progress = table.definition().progress();
         int index = progress.fillingIndex();
-        return background.call(table, RulePrograms.fill(table.rules(), slot, progress.fillRevision(), index))
-                .then(isFilled -> index == 0 ? Promise.of(isFilled) : delivery.drain(table, slot).map(_ -> isFilled));
+        return background
+                .call(table, RulePrograms.fill(table.rules(), slot, progress.fillRevision(), index))
+                .then(isFilled ->
+                        index == 0
+                                ? Promise.of(isFilled)
+                                : delivery.drain(table, slot).map(_ -> isFilled));
     }
 
-    private Promise<Optional<TableDefinition>> dropIndex(Table table, SecondaryIndex index, BackgroundJob job) {
+    private Promise<Optional<TableDefinition>> dropIndex(
+            Table table, SecondaryIndex index, BackgroundJob job) {
         return Promise.all(
                         table.rules().slots().prefixes(),
                         slot -> deleteEntries(table, slot, index, job))
@@ -150,22 +167,30 @@ private Promise<Table> tableOf(TableDefinition definition) {
         return now.with(now.progress().withDropping(left.toList()));
     }
 
-    /// The read before each batch checks the incarnation, which a deletion of a range does not know.
-    private Promise<Nothing> deleteEntries(Table table, Bytes slot, SecondaryIndex index, BackgroundJob job) {
+    /// The read before each batch checks the incarnation, which a deletion of a range does not
+    /// know.
+    private Promise<Nothing> deleteEntries(
+            Table table, Bytes slot, SecondaryIndex index, BackgroundJob job) {
         Bytes entries = slot.concat(RowKeys.space(index.id()));
         KeyRange range = new KeyRange(entries, entries.prefixEnd());
         KeyRange[] rest = {range};
-        return inBatches(job, slot, _ ->
-                background.call(table, QueuePrograms.read(table.rules(), slot))
-                        .then(_ -> deleteSome(table, rest[0]))
-                        .map(progress -> {
-                            rest[0] = progress.rest(range).orElse(range);
-                            return progress.rest(range).isEmpty();
-                        }));
+        return inBatches(
+                job,
+                slot,
+                _ ->
+                        background
+                                .call(table, QueuePrograms.read(table.rules(), slot))
+                                .then(_ -> deleteSome(table, rest[0]))
+                                .map(progress -> {
+                                    rest[0] = progress.rest(range).orElse(range);
+                                    return progress.rest(range).isEmpty();
+                                }));
     }
 
     private Promise<RangePrograms.Progress> deleteSome(Table table, KeyRange range) {
         var deletion = new Command.Program(Requests.UNNUMBERED, RangePrograms.delete(range));
-        return background.output(table.entry().id(), Storage.LATEST, deletion).map(RangePrograms.Progress::decode);
+        return background
+                .output(table.entry().id(), Storage.LATEST, deletion)
+                .map(RangePrograms.Progress::decode);
     }
 }

@@ -1,12 +1,12 @@
 package io.capstan.serving.cluster;
 
-import java.util.function.Supplier;
-import java.time.Duration;
-import io.capstan.client.Promise.Nothing;
 import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.catalog.Job;
-import io.capstan.node.control.job.LeasedKind;
 import io.capstan.node.control.JobLeases;
+import io.capstan.node.control.job.LeasedKind;
+import java.time.Duration;
+import java.util.function.Supplier;
 
 /// Work that a front end does for no client: it is listed, paused, paced and retried here. It runs
 /// only on request, so an idle cluster stays idle. Only for the event loop.
@@ -42,7 +42,12 @@ public final class BackgroundJob implements JobLeases.Worker {
     private String detail = "";
 
     /// `description` is the same at all nodes with this work. A run begins `delay` after a request.
-    public BackgroundJob(GatewayLoop loop, JobLeases leases, LeasedKind kind, String description, Duration delay) {
+    public BackgroundJob(
+            GatewayLoop loop,
+            JobLeases leases,
+            LeasedKind kind,
+            String description,
+            Duration delay) {
         this.loop = loop;
         this.leases = leases;
         this.kind = kind;
@@ -90,10 +95,13 @@ public final class BackgroundJob implements JobLeases.Worker {
     /// Runs a bounded part of the work once the job may, and then rests.
     public <T> Promise<T> batch(Supplier<Promise<T>> step) {
         noteWork();
-        return awaitLease().then(_ -> {
-            long startNanos = loop.monotonicNanos();
-            return step.get().then(result -> rest(loop.monotonicNanos() - startNanos).map(_ -> result));
-        });
+        return awaitLease()
+                .then(_ -> {
+                    long startNanos = loop.monotonicNanos();
+                    return step.get()
+                            .then(result ->
+                                    rest(loop.monotonicNanos() - startNanos).map(_ -> result));
+                });
     }
 
     /// For work that measures its batches itself. Ends when the next one may begin.
@@ -103,7 +111,8 @@ public final class BackgroundJob implements JobLeases.Worker {
     }
 
     private Promise<Nothing> awaitLease() {
-        return Promise.until(() -> leases.mustWait(this) ? loop.pause(RETRY_DELAY).map(_ -> false) : Promise.of(true));
+        return Promise.until(() ->
+                leases.mustWait(this) ? loop.pause(RETRY_DELAY).map(_ -> false) : Promise.of(true));
     }
 
     /// Says what the job does or waits for.
@@ -151,7 +160,9 @@ public final class BackgroundJob implements JobLeases.Worker {
 
     @Override
     public Job report(Job job) {
-        return isFinished ? job.withProgress(done, done).finished() : job.withProgress(done, total).withDetail(detail);
+        return isFinished
+                ? job.withProgress(done, done).finished()
+                : job.withProgress(done, total).withDetail(detail);
     }
 
     @Override

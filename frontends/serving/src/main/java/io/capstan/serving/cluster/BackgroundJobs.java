@@ -1,11 +1,11 @@
 package io.capstan.serving.cluster;
 
-import java.util.TreeMap;
-import java.util.SortedMap;
-import java.util.List;
-import java.time.Duration;
-import io.capstan.node.control.job.LeasedKind;
 import io.capstan.node.control.JobLeases;
+import io.capstan.node.control.job.LeasedKind;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The [BackgroundJob]s of a gateway, by their descriptions.
 public final class BackgroundJobs {
@@ -23,7 +23,11 @@ public final class BackgroundJobs {
 
     public void request(LeasedKind kind, String description, BackgroundJob.Work work) {
         for (BackgroundJob job : List.copyOf(jobs.values()))
-            if (job.isIdleFor(FORGET_AFTER) && jobs.remove(job.description(), job)) leases.remove(job);
-        jobs.computeIfAbsent(description, _ -> new BackgroundJob(loop, leases, kind, description, Duration.ZERO)).request(work);
+            if (job.isIdleFor(FORGET_AFTER) && jobs.remove(job.description(), job))
+                leases.remove(job);
+        jobs.computeIfAbsent(
+                        description,
+                        _ -> new BackgroundJob(loop, leases, kind, description, Duration.ZERO))
+                .request(work);
     }
 }

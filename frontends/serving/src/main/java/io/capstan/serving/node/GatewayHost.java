@@ -1,6 +1,5 @@
 package io.capstan.serving.node;
 
-import io.capstan.serving.cluster.BackgroundJobs;
 import io.capstan.client.Requester;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.GatewayAddresses;
@@ -13,6 +12,7 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.host.Host;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.BackgroundJobs;
 import io.capstan.serving.cluster.Backpressure;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.cluster.ClusterView;
@@ -116,7 +116,9 @@ public final class GatewayHost {
                 loop,
                 view,
                 new PortCluster(loop, view, foreground, Requester.FOREGROUND),
-                background, new BackgroundJobs(loop, host.jobLeases()), users,
+                background,
+                new BackgroundJobs(loop, host.jobLeases()),
+                users,
                 host.memory(),
                 backpressure,
                 counter);
@@ -127,7 +129,9 @@ public final class GatewayHost {
             GatewayLoop loop,
             ClusterView view,
             PortCluster cluster,
-            Cluster background, BackgroundJobs jobs, Users users,
+            Cluster background,
+            BackgroundJobs jobs,
+            Users users,
             NodeMemory memory,
             Backpressure backpressure,
             RequestCounter counter)

@@ -1,9 +1,9 @@
 package io.capstan.node.control.job;
 
 import io.capstan.core.catalog.Job;
-import java.util.stream.Stream;
-import java.util.Locale;
 import java.time.Duration;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /// The kinds of jobs that a front end runs under a lease. Their words are stored.
 public enum LeasedKind {

@@ -156,7 +156,8 @@ public final class MoveJob implements JobKind {
         Optional<String> failure = failure(job, shard, context);
         if (failure.isPresent()) return JobStep.save(job.failing(failure.get()));
         if (job.step() == OFFERED && !to(job).isNone()) return new JobStep.Wait("");
-        boolean hopeless = servesRemoval(job, catalog) && context.failures() > ReplicaMove.MAX_FAILURES;
+        boolean hopeless =
+                servesRemoval(job, catalog) && context.failures() > ReplicaMove.MAX_FAILURES;
         return change(shard, from(job), to(job), hopeless, catalog)
                 .<JobStep>map(change -> new JobStep.Call(shard, change))
                 .orElseGet(() -> new JobStep.Wait(""));
@@ -193,9 +194,12 @@ public final class MoveJob implements JobKind {
     }
 
     /// Empty while a change finishes by itself. `hopeless`: gives up the learner on `to` first.
-    public static Optional<ChangeMembers> change(ShardDescriptor shard, NodeId from, NodeId to, boolean hopeless, Catalog catalog) {
+    public static Optional<ChangeMembers> change(
+            ShardDescriptor shard, NodeId from, NodeId to, boolean hopeless, Catalog catalog) {
         if (!catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS))
-            return ReplicaMove.removeLearner(shard, to).filter(_ -> hopeless).or(() -> ReplicaMove.of(shard, from, to));
+            return ReplicaMove.removeLearner(shard, to)
+                    .filter(_ -> hopeless)
+                    .or(() -> ReplicaMove.of(shard, from, to));
         boolean waits = shard.configuration().isJoint() && NodeStates.hasVoter(shard, from);
         return waits ? Optional.empty() : ReplicaMove.ofLeaderless(shard, from, to, false);
     }

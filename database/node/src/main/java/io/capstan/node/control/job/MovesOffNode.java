@@ -19,8 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// Chooses the next moves that empty a node, for a drain, a removal or healing. Each replica goes to the
-/// live node that holds the fewest, so that the balancer has little to move afterwards. The
+/// Chooses the next moves that empty a node, for a drain, a removal or healing. Each replica goes
+/// to the live node that holds the fewest, so that the balancer has little to move afterwards. The
 /// [PlacementRule] goes before that.
 public final class MovesOffNode {
     /// The most moves off one node at once: each fills a replica, and the cluster must go on
@@ -51,11 +51,20 @@ public final class MovesOffNode {
     }
 
     /// `replacement` gets every replica that it can take.
-    public static MovesOffNode ofRemoval(JobContext context, NodeId node, List<ShardDescriptor> shards, Optional<NodeId> replacement) {
+    public static MovesOffNode ofRemoval(
+            JobContext context,
+            NodeId node,
+            List<ShardDescriptor> shards,
+            Optional<NodeId> replacement) {
         return new MovesOffNode(context, node, shards, true, replacement);
     }
 
-    private MovesOffNode(JobContext context, NodeId node, List<ShardDescriptor> shards, boolean isRemoval, Optional<NodeId> replacement) {
+    private MovesOffNode(
+            JobContext context,
+            NodeId node,
+            List<ShardDescriptor> shards,
+            boolean isRemoval,
+            Optional<NodeId> replacement) {
         this.isRemoval = isRemoval;
         this.replacement = replacement;
         this.context = context;
@@ -127,7 +136,7 @@ public final class MovesOffNode {
                         .toList();
         int before = obstacles.size();
         // A removal is the way out of these obstacles, so it does not wait for them.
-        
+
         if (!isRemoval) {
             HandOver.obstacle(catalog, shard, node, context::isAlive).ifPresent(obstacles::add);
             otherChange(shard).ifPresent(obstacles::add);
@@ -147,7 +156,8 @@ public final class MovesOffNode {
                                                     + rule.placement().placesText()
                                             : "")));
         if (obstacles.size() > before || running + moves.size() >= MAX_MOVES) return;
-        if (needsSuccessor) moveToOneOf(replacement.filter(free::contains).map(List::of).orElse(free), shard, rule);
+        if (needsSuccessor)
+            moveToOneOf(replacement.filter(free::contains).map(List::of).orElse(free), shard, rule);
         else moves.add(new Move(shard, NodeId.NONE));
     }
 
@@ -168,7 +178,9 @@ public final class MovesOffNode {
                 free.stream().filter(other -> !recentFailures.containsKey(other)).toList();
         Optional<NodeId> to =
                 rule.bestSuccessors(NodeStates.voters(shard), node, working).stream()
-                        .min(Comparator.comparing((NodeId other) -> !shard.holdsRowsOn(other)).thenComparing(replicaCounts::get));
+                        .min(
+                                Comparator.comparing((NodeId other) -> !shard.holdsRowsOn(other))
+                                        .thenComparing(replicaCounts::get));
         if (to.isPresent()) {
             moves.add(new Move(shard, to.get()));
             count(to.get());

@@ -34,7 +34,8 @@ public final class ReplicaMove {
     /// Empty if there is nothing to change now: a change in progress finishes by itself.
     ///
     /// `target`: where the replica goes. Learners that earlier attempts left elsewhere are removed.
-    static Optional<AdminOperation.ChangeMembers> of(ShardDescriptor shard, NodeId leaving, NodeId target) {
+    static Optional<AdminOperation.ChangeMembers> of(
+            ShardDescriptor shard, NodeId leaving, NodeId target) {
         Optional<ReplicaId> old = shard.replicaOn(leaving);
         if (old.isEmpty() || shard.configuration().isJoint()) return Optional.empty();
         List<MemberChange> changes = new ArrayList<>();
@@ -47,7 +48,9 @@ public final class ReplicaMove {
                                     target)));
         changes.add(new MemberChange.Remove(old.get()));
         for (Member member : shard.members()) {
-            boolean left = isUnfinishedLearner(shard, member) && !NodeStates.hasVoter(shard, member.node());
+            boolean left =
+                    isUnfinishedLearner(shard, member)
+                            && !NodeStates.hasVoter(shard, member.node());
             if (left && !member.node().equals(target) && !member.node().equals(leaving))
                 changes.add(new MemberChange.Remove(member.replica()));
         }

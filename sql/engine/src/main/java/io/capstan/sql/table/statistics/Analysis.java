@@ -49,7 +49,8 @@ record Analysis(
         for (boolean more = true; more; ) {
             long startMicros = database.unixMicros();
             RangeScan.Result page = pages.next(() -> ScanProgram.NONE);
-            List<KvPage.Entry> entries = page instanceof RangeScan.Entries(var found) ? found : List.of();
+            List<KvPage.Entry> entries =
+                    page instanceof RangeScan.Entries(var found) ? found : List.of();
             entries.forEach(sample::add);
             more = page != null;
             endBatch(database, startMicros, entries.size());

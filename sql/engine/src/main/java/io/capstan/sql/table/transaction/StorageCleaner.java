@@ -30,8 +30,8 @@ import java.util.function.Function;
 /// brings back an equal record, or a new database of that name records a 7 that it is loading.
 public final class StorageCleaner {
 
-    /// With more records than this it reports no times, and so is not slowed down: garbage must
-    /// not grow faster than it is removed.
+    /// With more records than this it reports no times, and so is not slowed down: garbage must not
+    /// grow faster than it is removed.
     private static final int MAX_RECORDS_FOR_PAUSES = 32;
 
     private final Database database;
@@ -174,7 +174,8 @@ public final class StorageCleaner {
             if (page.isEmpty()) return;
             if (quorum) page.forEach(row -> pinned.orElseThrow().delete(row.key()));
             else if (!deleteIfHeld(claim, keyspace, page)) return;
-            database.waitLimit().batchEnded(mayPause ? database.unixMicros() - startMicros : 0, page.size());
+            database.waitLimit()
+                    .batchEnded(mayPause ? database.unixMicros() - startMicros : 0, page.size());
         }
     }
 

@@ -1,4 +1,4 @@
-package io.capstan.server.gateway;
+package io.capstan.server.listener;
 
 import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.serving.cluster.NodeBusy;
