@@ -117,15 +117,19 @@ public final class EtcdGateway implements Gateway.OverHttp {
             checksWithoutLeader = 0;
             return;
         }
-        keyspace.checkLeader(hasLeader -> {
-            checksWithoutLeader = hasLeader ? 0 : checksWithoutLeader + 1;
-            // A lock's waiter stays: without a leader, it could not take its key out of the queue.
-            if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER)
-                endLasting(
-                        call -> call.requiresLeader() && call.isStream(),
-                        EtcdError.NO_LEADER.status());
-            node.loop().schedule(hasLeader ? CHECK_INTERVAL : Duration.ZERO, this::checkLeader);
-        });
+        keyspace.checkLeader()
+                .whenDone(hasLeader -> {
+                    checksWithoutLeader = hasLeader ? 0 : checksWithoutLeader + 1;
+                    // A lock's waiter stays: without a leader, it could not take its key out of the
+                    // queue.
+                    if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER)
+                        endLasting(
+                                call -> call.requiresLeader() && call.isStream(),
+                                EtcdError.NO_LEADER.status());
+                    node.loop()
+                            .schedule(
+                                    hasLeader ? CHECK_INTERVAL : Duration.ZERO, this::checkLeader);
+                });
     }
 
     private void endLasting(Predicate<Call> chosen, Status status) {
@@ -147,9 +151,13 @@ public final class EtcdGateway implements Gateway.OverHttp {
 
         void begin() {
             if (method.name().equals("MemberList") && keyspace.node().users().isSecure())
-                tokens.identify(call, this::open, _ -> open());
+                tokens.identify(call).whenDone(_ -> open(), call::fail);
             else if (WITHOUT_LOGIN.contains(method.name())) open();
-            else tokens.identify(call, this::awaitKeyspace, this::refuse);
+            else
+                tokens.identify(call)
+                        .whenDone(
+                                error -> error.ifPresentOrElse(this::refuse, this::awaitKeyspace),
+                                call::fail);
             call.read(this::received, () -> pass(Method.Receiver::end));
         }
 
@@ -162,14 +170,15 @@ public final class EtcdGateway implements Gateway.OverHttp {
 
         private void awaitKeyspace() {
             if (keyspace.exists()) {
-                if (call.requiresLeader()) keyspace.checkLeader(this::openIf);
+                if (call.requiresLeader()) keyspace.checkLeader().whenDone(this::openIf);
                 else open();
                 return;
             }
-            keyspace.create(status -> {
-                if (status.equals(Status.OK)) open();
-                else call.close(status);
-            });
+            keyspace.create()
+                    .whenDone(status -> {
+                        if (status.equals(Status.OK)) open();
+                        else call.close(status);
+                    });
         }
 
         private void openIf(boolean hasLeader) {

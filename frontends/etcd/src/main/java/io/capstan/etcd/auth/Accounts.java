@@ -1,5 +1,7 @@
 package io.capstan.etcd.auth;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.RoleChange;
@@ -9,22 +11,21 @@ import io.capstan.serving.GatewayNode;
 import io.capstan.serving.session.User;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
-/// The users and roles that etcd's clients see. A call that fails here is closed with its error,
-/// and its continuation does not run.
+/// The users and roles that etcd's clients see. What a method throws or fails with is for
+/// [Call#fail].
 public sealed interface Accounts permits ClusterAccounts, OwnAccounts {
     static Accounts of(GatewayNode node) {
         return node.users().isSecure() ? new ClusterAccounts(node.users()) : new OwnAccounts(node);
     }
 
-    /// Runs `then` once the other methods are recent enough for this call.
-    void refresh(Call call, Runnable then);
+    /// Ends once the other methods are recent enough for this call.
+    Promise<Nothing> refresh(Call call);
 
     /// If not, everybody may do everything.
     boolean requiresLogin();
 
-    void requireLogin(Call call, boolean isRequired, Runnable then);
+    Promise<Nothing> requireLogin(Call call, boolean isRequired);
 
     /// Whether `root` always exists and may do everything, without having a role.
     boolean hasBuiltInRoot();
@@ -33,11 +34,11 @@ public sealed interface Accounts permits ClusterAccounts, OwnAccounts {
 
     boolean has(Call call, Grant needed);
 
-    void change(Call call, List<RoleChange> changes, Runnable then);
+    Promise<Nothing> change(Call call, List<RoleChange> changes);
 
     Optional<User> certifiedUser(Call call);
 
-    void verifierOf(Call call, String password, Consumer<PasswordVerifier> then);
+    Promise<PasswordVerifier> verifierOf(String password);
 
-    void logIn(Call call, String name, String password, Runnable then);
+    Promise<Nothing> logIn(Call call, String name, String password);
 }

@@ -1,5 +1,6 @@
 package io.capstan.etcd.auth;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Role;
@@ -36,12 +37,12 @@ public record AuthService(Keyspace keyspace, Accounts accounts, Access access, T
         requireRoot(call);
         Role root = roles().user(ROOT).orElseThrow(EtcdError.ROOT_USER_MISSING::exception);
         if (!rolesOf(root).contains(ROOT)) throw EtcdError.ROOT_ROLE_MISSING.exception();
-        accounts.requireLogin(call, true, () -> reply(call, request));
+        call.after(accounts.requireLogin(call, true), _ -> reply(call, request));
     }
 
     public void disable(Call call, Header.Empty request, Bytes encoded) {
         requireRoot(call);
-        accounts.requireLogin(call, false, () -> reply(call, request));
+        call.after(accounts.requireLogin(call, false), _ -> reply(call, request));
     }
 
     public void status(Call call, Header.Empty request, Bytes encoded) {
@@ -49,21 +50,14 @@ public record AuthService(Keyspace keyspace, Accounts accounts, Access access, T
     }
 
     public void authenticate(Call call, Auth.Credentials request, Bytes encoded) {
-        accounts.refresh(
-                call,
-                () ->
-                        call.attempt(() -> {
-                            if (!accounts.requiresLogin())
-                                throw EtcdError.AUTH_NOT_ENABLED.exception();
-                            tokens.issue(
-                                    call,
-                                    request.name(),
-                                    request.password(),
-                                    token ->
-                                            reply(
-                                                    call,
-                                                    new Auth.AuthenticateResponse(null, token)));
-                        }));
+        call.after(
+                accounts.refresh(call),
+                _ -> {
+                    if (!accounts.requiresLogin()) throw EtcdError.AUTH_NOT_ENABLED.exception();
+                    call.after(
+                            tokens.issue(call, request.name(), request.password()),
+                            token -> reply(call, new Auth.AuthenticateResponse(null, token)));
+                });
     }
 
     /// Adding a built-in `root` sets its first password.
@@ -80,9 +74,8 @@ public record AuthService(Keyspace keyspace, Accounts accounts, Access access, T
         if (request.options() != null && request.options().noPassword())
             change(call, List.of(create));
         else
-            accounts.verifierOf(
-                    call,
-                    request.password(),
+            call.after(
+                    accounts.verifierOf(request.password()),
                     verifier ->
                             change(
                                     call,
@@ -142,9 +135,8 @@ public record AuthService(Keyspace keyspace, Accounts accounts, Access access, T
         if (!accounts.requiresLogin() || !request.name().equals(call.user().name()))
             requireRoot(call);
         String name = user(request.name()).name();
-        accounts.verifierOf(
-                call,
-                request.password(),
+        call.after(
+                accounts.verifierOf(request.password()),
                 verifier ->
                         change(
                                 call,
@@ -264,9 +256,9 @@ public record AuthService(Keyspace keyspace, Accounts accounts, Access access, T
     }
 
     private void change(Call call, List<RoleChange> changes) {
-        Runnable reply = () -> reply(call, new Header.Empty());
-        if (changes.isEmpty()) reply.run();
-        else accounts.change(call, changes, reply);
+        call.after(
+                changes.isEmpty() ? Promise.done() : accounts.change(call, changes),
+                _ -> reply(call, new Header.Empty()));
     }
 
     private void reply(Call call, Record response) {

@@ -1,25 +1,27 @@
 package io.capstan.etcd.auth;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
+import io.capstan.client.RequestFailure;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.request.Outcome;
 import io.capstan.etcd.call.Call;
-import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Status;
+import io.capstan.etcd.message.StatusException;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.session.User;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// The users of a secure cluster. Denials and changes go to its audit log.
 record ClusterAccounts(Users users) implements Accounts {
     @Override
-    public void refresh(Call call, Runnable then) {
-        then.run();
+    public Promise<Nothing> refresh(Call call) {
+        return Promise.done();
     }
 
     @Override
@@ -28,13 +30,12 @@ record ClusterAccounts(Users users) implements Accounts {
     }
 
     @Override
-    public void requireLogin(Call call, boolean isRequired, Runnable then) {
-        if (isRequired) then.run();
-        else
-            call.close(
-                    new Status(
-                            Status.FAILED_PRECONDITION,
-                            "capstan: a secure cluster always requires a login"));
+    public Promise<Nothing> requireLogin(Call call, boolean isRequired) {
+        if (isRequired) return Promise.done();
+        throw new StatusException(
+                new Status(
+                        Status.FAILED_PRECONDITION,
+                        "capstan: a secure cluster always requires a login"));
     }
 
     @Override
@@ -53,15 +54,13 @@ record ClusterAccounts(Users users) implements Accounts {
     }
 
     @Override
-    public void change(Call call, List<RoleChange> changes, Runnable then) {
-        users.changeRoles(
-                call.user(),
-                call.exchange().client(),
-                changes,
-                outcome -> {
-                    if (outcome instanceof Outcome.Done) then.run();
-                    else call.close(Keyspace.statusOf(outcome));
-                });
+    public Promise<Nothing> change(Call call, List<RoleChange> changes) {
+        Promise<Outcome> changed = new Promise<>();
+        users.changeRoles(call.user(), call.exchange().client(), changes, changed::complete);
+        return changed.map(outcome -> {
+            if (outcome instanceof Outcome.Done) return Nothing.NOTHING;
+            throw new RequestFailure(outcome);
+        });
     }
 
     @Override
@@ -70,19 +69,23 @@ record ClusterAccounts(Users users) implements Accounts {
     }
 
     @Override
-    public void verifierOf(Call call, String password, Consumer<PasswordVerifier> then) {
-        users.verifierOf(password, then, () -> call.close(EtcdError.BUSY.status()));
+    public Promise<PasswordVerifier> verifierOf(String password) {
+        Promise<PasswordVerifier> result = new Promise<>();
+        users.verifierOf(password, result::complete, () -> result.fail(EtcdError.BUSY.exception()));
+        return result;
     }
 
     @Override
-    public void logIn(Call call, String name, String password, Runnable then) {
+    public Promise<Nothing> logIn(Call call, String name, String password) {
+        Promise<Nothing> result = new Promise<>();
         call.exchange()
                 .client()
                 .logIn(
                         name,
                         password,
-                        _ -> then.run(),
-                        _ -> call.close(EtcdError.AUTH_FAILED.status()),
-                        () -> call.close(EtcdError.BUSY.status()));
+                        _ -> result.complete(Nothing.NOTHING),
+                        _ -> result.fail(EtcdError.AUTH_FAILED.exception()),
+                        () -> result.fail(EtcdError.BUSY.exception()));
+        return result;
     }
 }

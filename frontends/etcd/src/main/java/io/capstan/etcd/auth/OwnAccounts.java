@@ -1,5 +1,8 @@
 package io.capstan.etcd.auth;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
+import io.capstan.client.RequestFailure;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
@@ -13,7 +16,6 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.wire.RoleCodec;
 import io.capstan.etcd.call.Call;
-import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.kernel.roles.RoleEditor;
 import io.capstan.serving.GatewayNode;
@@ -26,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
@@ -59,7 +60,7 @@ final class OwnAccounts implements Accounts {
     }
 
     @Override
-    public void refresh(Call call, Runnable then) {
+    public Promise<Nothing> refresh(Call call) {
 
         long now = node.loop().monotonicNanos();
         if (!table.exists()) {
@@ -71,19 +72,14 @@ final class OwnAccounts implements Accounts {
                         && now - readAtNanos < TRUSTED.toNanos()
                         && !requiresLogin()
                         && !call.isOf("etcdserverpb.Auth");
-        if (!table.exists() || isTrusted) {
-            then.run();
-            return;
-        }
-        table.get(KEY)
-                .whenDone(
-                        found -> {
-                            found.ifPresent(this::keep);
-                            readAtNanos = now;
-                            wasRead = true;
-                            then.run();
-                        },
-                        call::fail);
+        if (!table.exists() || isTrusted) return Promise.done();
+        return table.get(KEY)
+                .map(found -> {
+                    found.ifPresent(this::keep);
+                    readAtNanos = now;
+                    wasRead = true;
+                    return Nothing.NOTHING;
+                });
     }
 
     private void keep(Row read) {
@@ -98,15 +94,11 @@ final class OwnAccounts implements Accounts {
     }
 
     @Override
-    public void requireLogin(Call call, boolean isRequired, Runnable then) {
-        if (isRequired == requiresLogin()) then.run();
-        else
-            store(
-                    call,
-                    isRequired,
-                    roles,
-                    () -> node.loop().schedule(TRUSTED, then),
-                    () -> requireLogin(call, isRequired, then));
+    public Promise<Nothing> requireLogin(Call call, boolean isRequired) {
+        if (isRequired == requiresLogin()) return Promise.done();
+        return store(call, isRequired, roles)
+                .then(isStored ->
+                        isStored ? node.loop().pause(TRUSTED) : requireLogin(call, isRequired));
     }
 
     @Override
@@ -125,7 +117,7 @@ final class OwnAccounts implements Accounts {
     }
 
     @Override
-    public void change(Call call, List<RoleChange> changes, Runnable then) {
+    public Promise<Nothing> change(Call call, List<RoleChange> changes) {
         boolean dropsRoot =
                 changes.equals(
                         List.of(
@@ -133,14 +125,13 @@ final class OwnAccounts implements Accounts {
                                         RoleNames.ROOT, false))); // which the editor refuses
         RoleEditor editor = new RoleEditor(roles);
         for (RoleChange change : dropsRoot ? List.<RoleChange>of() : changes)
-            editor.apply(change).ifPresent(refusal -> call.close(Keyspace.statusOf(refusal)));
-        if (!call.isClosed())
-            store(
-                    call,
-                    requiresLogin(),
-                    dropsRoot ? withoutRoot() : editor.result(),
-                    then,
-                    () -> change(call, changes, then));
+            editor.apply(change)
+                    .ifPresent(refusal -> {
+                        throw new RequestFailure(refusal);
+                    });
+        if (call.isClosed()) return Promise.done();
+        return store(call, requiresLogin(), dropsRoot ? withoutRoot() : editor.result())
+                .then(isStored -> isStored ? Promise.done() : change(call, changes));
     }
 
     private Roles withoutRoot() {
@@ -151,17 +142,15 @@ final class OwnAccounts implements Accounts {
         return new Roles(others, attributes);
     }
 
-    /// `again` runs if another change came first.
-    private void store(Call call, boolean isLocked, Roles changed, Runnable then, Runnable again) {
+    /// False if another change came first.
+    private Promise<Boolean> store(Call call, boolean isLocked, Roles changed) {
         var write =
                 Requests.compareAndSet(
                         KEY,
                         row.map(Row::value),
                         (isLocked ? LOCKED : OPEN).concat(RoleCodec.encodeAll(changed)));
-        table.submit(Consistency.LINEARIZABLE, write)
-                .whenDone(
-                        result -> refresh(call, result instanceof Result.Written ? then : again),
-                        call::fail);
+        return table.submit(Consistency.LINEARIZABLE, write)
+                .then(result -> refresh(call).map(_ -> result instanceof Result.Written));
     }
 
     @Override
@@ -170,36 +159,27 @@ final class OwnAccounts implements Accounts {
     }
 
     @Override
-    public void verifierOf(Call call, String password, Consumer<PasswordVerifier> then) {
-        derive(call, password, Bytes.ofLong(node.loop().randomLong()), then);
+    public Promise<PasswordVerifier> verifierOf(String password) {
+        return derive(password, Bytes.ofLong(node.loop().randomLong()));
     }
 
     @Override
-    public void logIn(Call call, String name, String password, Runnable then) {
+    public Promise<Nothing> logIn(Call call, String name, String password) {
         PasswordVerifier stored =
                 roles.user(name)
                         .flatMap(Role::password)
                         .orElseThrow(EtcdError.AUTH_FAILED::exception);
-        derive(
-                call,
-                password,
-                stored.salt(),
-                derived -> {
-                    if (derived.equals(stored)) then.run();
-                    else call.close(EtcdError.AUTH_FAILED.status());
+        return derive(password, stored.salt())
+                .map(derived -> {
+                    if (!derived.equals(stored)) throw EtcdError.AUTH_FAILED.exception();
+                    return Nothing.NOTHING;
                 });
     }
 
-    private void derive(Call call, String password, Bytes salt, Consumer<PasswordVerifier> then) {
-        node.loop()
-                .offload(
-                        () -> pbkdf2(password, salt),
-                        then,
-                        failure -> {
-                            boolean isBusy = failure instanceof NodeBusy;
-                            if (!isBusy) node.loop().reportDefect(failure);
-                            call.close((isBusy ? EtcdError.BUSY : EtcdError.AUTH_FAILED).status());
-                        });
+    private Promise<PasswordVerifier> derive(String password, Bytes salt) {
+        return node.loop()
+                .offload(() -> pbkdf2(password, salt))
+                .recover(NodeBusy.class, _ -> Promise.failed(EtcdError.BUSY.exception()));
     }
 
     private static PasswordVerifier pbkdf2(String password, Bytes salt) {

@@ -1,5 +1,6 @@
 package io.capstan.etcd.auth;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.Role;
@@ -17,7 +18,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// The tokens that `Authenticate` returns. Each is valid on all nodes for a day, or until its
 /// user's password changes. The table holds only digests, so reading it gives nobody a token.
@@ -43,83 +43,60 @@ public final class Tokens {
         table = new OwnTable(node, TABLE, 1);
     }
 
-    /// Finds the call's user by its token, or else by its certificate, and then runs `then`.
-    public void identify(Call call, Runnable then, Consumer<EtcdError> refused) {
-        accounts.refresh(call, () -> identifyNow(call, then, refused));
+    /// Finds the call's user by its token, or else by its certificate. Tells why not, if it cannot.
+    public Promise<Optional<EtcdError>> identify(Call call) {
+        return accounts.refresh(call).then(_ -> identifyNow(call));
     }
 
-    private void identifyNow(Call call, Runnable then, Consumer<EtcdError> refused) {
-        if (!accounts.requiresLogin()) {
-            then.run();
-            return;
-        }
+    private Promise<Optional<EtcdError>> identifyNow(Call call) {
+        if (!accounts.requiresLogin()) return Promise.of(Optional.empty());
         String token =
                 Optional.ofNullable(call.metadata("token")).orElse(call.metadata("authorization"));
         if (token == null || token.isEmpty()) {
             Optional<User> certified = accounts.certifiedUser(call);
             certified.ifPresent(call::identify);
-            if (certified.isPresent()) then.run();
-            else refused.accept(EtcdError.USER_EMPTY);
-        } else if (known.containsKey(token)) {
-            accept(call, known.get(token), then, refused);
-        } else {
-            lookUp(call, token, then, refused);
+            return Promise.of(
+                    certified.isPresent() ? Optional.empty() : Optional.of(EtcdError.USER_EMPTY));
         }
+        return lookUp(token)
+                .map(login -> {
+                    if (login.isEmpty() || !isValid(login.get()))
+                        return Optional.of(EtcdError.INVALID_TOKEN);
+                    call.identify(new User(login.get().user()));
+                    return Optional.empty();
+                });
     }
 
-    private void lookUp(Call call, String token, Runnable then, Consumer<EtcdError> refused) {
-
-        if (!table.exists()) {
-            refused.accept(EtcdError.INVALID_TOKEN);
-            return;
-        }
-        table.get(digest(token))
-                .map(found -> found.map(row -> Protobuf.decode(Login.class, row.value().compact())))
-                .whenDone(
-                        login -> {
-                            if (login.isEmpty()) refused.accept(EtcdError.INVALID_TOKEN);
-                            else {
-                                remember(token, login.get());
-                                accept(call, login.get(), then, refused);
-                            }
-                        },
-                        call::fail);
+    private Promise<Optional<Login>> lookUp(String token) {
+        if (known.containsKey(token) || !table.exists())
+            return Promise.of(Optional.ofNullable(known.get(token)));
+        return table.get(digest(token))
+                .map(found -> {
+                    found.ifPresent(row ->
+                            remember(token, Protobuf.decode(Login.class, row.value().compact())));
+                    return Optional.ofNullable(known.get(token));
+                });
     }
 
-    private void accept(Call call, Login login, Runnable then, Consumer<EtcdError> refused) {
-        if (login.format() == FORMAT
+    private boolean isValid(Login login) {
+        return login.format() == FORMAT
                 && login.endMillis() > node.loop().wallMillis()
-                && saltOf(login.user()).equals(Optional.of(login.salt()))) {
-            call.identify(new User(login.user()));
-            then.run();
-        } else {
-            refused.accept(EtcdError.INVALID_TOKEN);
-        }
+                && saltOf(login.user()).equals(Optional.of(login.salt()));
     }
 
     private Optional<Bytes> saltOf(String user) {
         return accounts.roles().user(user).flatMap(Role::password).map(PasswordVerifier::salt);
     }
 
-    /// Checks the password, and passes a new token to `then`.
-    void issue(Call call, String name, String password, Consumer<String> then) {
+    /// Checks the password, and gives a new token.
+    Promise<String> issue(Call call, String name, String password) {
         Bytes salt = saltOf(name).orElse(Bytes.EMPTY);
-        accounts.logIn(
-                call,
-                name,
-                password,
-                () ->
-                        store(
-                                call,
-                                new Login(
-                                        FORMAT,
-                                        name,
-                                        salt,
-                                        node.loop().wallMillis() + LIFE.toMillis()),
-                                then));
+        return accounts.logIn(call, name, password)
+                .map(_ -> new Login(FORMAT, name, salt, node.loop().wallMillis() + LIFE.toMillis()))
+                .then(this::store);
     }
 
-    private void store(Call call, Login login, Consumer<String> then) {
+    private Promise<String> store(Login login) {
         String token =
                 Bytes.ofLong(node.loop().randomLong())
                         .concat(Bytes.ofLong(node.loop().randomLong()))
@@ -131,13 +108,11 @@ public final class Tokens {
                                 Protobuf.encode(login),
                                 Bytes.EMPTY,
                                 new Expiry.After(LIFE)));
-        table.write(List.of(), put)
-                .whenDone(
-                        _ -> {
-                            remember(token, login);
-                            then.accept(token);
-                        },
-                        call::fail);
+        return table.write(List.of(), put)
+                .map(_ -> {
+                    remember(token, login);
+                    return token;
+                });
     }
 
     private void remember(String token, Login login) {

@@ -1,5 +1,6 @@
 package io.capstan.etcd.call;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.etcd.keyspace.Answer;
 import io.capstan.etcd.keyspace.Batch;
@@ -11,7 +12,6 @@ import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.Cluster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /// Sends the short steps that arrive in one turn of the loop as one [Batch]. They then share the
 /// way to the leader, the entry of the log, and the state's row. No step waits for another.
@@ -24,7 +24,7 @@ final class Batcher {
 
     private static final int MAX_BYTES = 256 << 10;
 
-    private record Waiting(Step step, Bytes request, Consumer<Answer> then) {}
+    private record Waiting(Step step, Bytes request, Promise<Answer> answer) {}
 
     private final Keyspace keyspace;
     private final Step kind;
@@ -36,11 +36,13 @@ final class Batcher {
         this.kind = kind;
     }
 
-    void add(Step step, Bytes request, Consumer<Answer> then) {
+    Promise<Answer> add(Step step, Bytes request) {
+        Promise<Answer> answer = new Promise<>();
         if (waiting.isEmpty()) keyspace.node().loop().execute(this::send);
-        waiting.add(new Waiting(step, request, then));
+        waiting.add(new Waiting(step, request, answer));
         bytes += request.length();
         if (waiting.size() == MAX_STEPS || bytes >= MAX_BYTES) send();
+        return answer;
     }
 
     private void send() {
@@ -53,24 +55,24 @@ final class Batcher {
             return;
         }
         for (Waiting each : steps) batch.delimited(1, each.step.arguments(each.request));
-        keyspace.run(cluster(), kind, batch.bytes(), answer -> answered(steps, answer));
+        keyspace.run(cluster(), kind, batch.bytes()).whenDone(answer -> answered(steps, answer));
     }
 
     private void answered(List<Waiting> steps, Answer answer) {
         if (answer.isDone()) {
             List<Bytes> answers = answer.as(Batch.class).parts();
             for (int i = 0; i < steps.size(); i++)
-                steps.get(i).then.accept(Protobuf.decode(Answer.class, answers.get(i)));
+                steps.get(i).answer.complete(Protobuf.decode(Answer.class, answers.get(i)));
         } else if (answer.status().is(EtcdError.TRANSACTION_TOO_LARGE)
                 || answer.status().is(EtcdError.NO_SPACE)) {
             steps.forEach(this::sendAlone);
         } else {
-            for (Waiting each : steps) each.then.accept(answer);
+            for (Waiting each : steps) each.answer.complete(answer);
         }
     }
 
     private void sendAlone(Waiting one) {
-        keyspace.run(cluster(), one.step, one.request, one.then);
+        keyspace.run(cluster(), one.step, one.request).whenDone(one.answer::complete);
     }
 
     private Cluster cluster() {

@@ -1,5 +1,6 @@
 package io.capstan.etcd.call;
 
+import io.capstan.client.Promise;
 import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.etcd.keyspace.Answer;
@@ -161,6 +162,20 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
             if (answer.kind() == Answer.Kind.FAILED) close(answer.status());
             else attempt(() -> next.accept(answer));
         };
+    }
+
+    /// Runs `next` after the work, unless the call has ended. A failure of either ends the call.
+    public <T> void after(Promise<T> work, Consumer<T> next) {
+        work.whenDone(value -> attempt(() -> next.accept(value)), this::fail);
+    }
+
+    /// Fails if the step has failed, or the call has ended meanwhile.
+    public Promise<Answer> require(Promise<Answer> step) {
+        return step.map(answer -> {
+            if (answer.kind() == Answer.Kind.FAILED) throw new StatusException(answer.status());
+            if (isClosed) throw EtcdError.TIMEOUT.exception();
+            return answer;
+        });
     }
 
     /// Ends the call because a request to the cluster, or a step after it, has failed.

@@ -1,6 +1,8 @@
 package io.capstan.etcd.call;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.client.RequestFailure;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
@@ -37,7 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// This node's way to the keyspace's program. Every step gets one [Answer]; a refusal or an unknown
@@ -57,7 +58,7 @@ public final class Keyspace {
     private static final List<Consistency> EVENTUAL = List.of(Consistency.EVENTUAL);
 
     private final GatewayNode node;
-    private final List<Consumer<Status>> awaitingTable = new ArrayList<>();
+
     private final List<Runnable> replacementListeners = new ArrayList<>();
     private final Batcher reads = new Batcher(this, Step.READING_BATCH);
     private final Batcher writes = new Batcher(this, Step.BATCH);
@@ -67,6 +68,7 @@ public final class Keyspace {
 
     private final LeaderCheck leaderCheck = new LeaderCheck(this);
     private final FirstEpoch firstEpoch;
+    private @Nullable Promise<Status> creation;
     private @Nullable TableId table;
     private @Nullable ShardDescriptor shard;
     private long seenRevision;
@@ -115,43 +117,39 @@ public final class Keyspace {
     }
 
     public boolean exists() {
-        return table != null && awaitingTable.isEmpty();
+        return table != null && creation == null;
     }
 
     /// Its first command writes the state, so that no backup lacks it.
-    public void create(Consumer<Status> then) {
-        awaitingTable.add(then);
-        if (awaitingTable.size() > 1) return;
-        new OwnTable(node, TABLE, 1)
-                .ensure()
-                .whenDone(
-                        _ -> {
-                            findTable();
-                            run(
-                                    node.cluster(),
-                                    node.view().allows(Feature.BOUNDED_STEPS)
-                                            ? Step.UPGRADE
-                                            : Step.CONTINUE,
-                                    Bytes.EMPTY,
-                                    answer -> created(answer.status()));
-                        },
-                        RequestFailure.class,
-                        failure -> created(statusOf(failure.outcome())));
+    public Promise<Status> create() {
+        if (creation == null)
+            creation =
+                    new OwnTable(node, TABLE, 1)
+                            .ensure()
+                            .then(_ -> writeState())
+                            .recover(RequestFailure.class, Keyspace::failed)
+                            .map(Answer::status)
+                            .always(() -> creation = null);
+        return creation;
     }
 
-    private void created(Status status) {
-        List<Consumer<Status>> waiting = List.copyOf(awaitingTable);
-        awaitingTable.clear();
-        waiting.forEach(each -> each.accept(status));
+    private Promise<Answer> writeState() {
+        findTable();
+        Step first = node.view().allows(Feature.BOUNDED_STEPS) ? Step.UPGRADE : Step.CONTINUE;
+        return run(node.cluster(), first, Bytes.EMPTY);
+    }
+
+    private static Promise<Answer> failed(RequestFailure why) {
+        return Promise.of(Answer.failed(statusOf(why.outcome())));
     }
 
     public Optional<ShardDescriptor> shard() {
         return Optional.ofNullable(shard);
     }
 
-    /// Tells `then` whether there is a leader: at once, or within a second.
-    public void checkLeader(Consumer<Boolean> then) {
-        leaderCheck.run(then);
+    /// Tells whether there is a leader: at once, or within a second.
+    public Promise<Boolean> checkLeader() {
+        return leaderCheck.run();
     }
 
     /// It can be empty although there is one; [#checkLeader] first.
@@ -192,42 +190,54 @@ public final class Keyspace {
         return term;
     }
 
-    public void run(Call call, Step step, Record request, Consumer<Answer> then) {
-        run(call, step, Protobuf.encode(request), then);
+    public Promise<Answer> run(Call call, Step step, Record request) {
+        return run(call, step, Protobuf.encode(request));
     }
 
-    public void run(Call call, Step step, Bytes request, Consumer<Answer> then) {
-        run(call, step, step.isShort(), request, then);
+    public Promise<Answer> run(Call call, Step step, Bytes request) {
+        return run(call, step, step.isShort(), request);
     }
 
     /// Repeats the step while the keyspace is busy. Steps of a user who has logged in go alone,
-    /// because rate limits count requests.
-    public void run(Call call, Step step, boolean isShort, Bytes request, Consumer<Answer> then) {
-        Consumer<Answer> untilDone =
+    /// because rate limits count requests. What a consumer of the answer throws ends the call.
+    public Promise<Answer> run(Call call, Step step, boolean isShort, Bytes request) {
+        Promise<Answer> result = new Promise<>();
+        runUntilDone(call, step, isShort, request, result);
+        return result;
+    }
+
+    private void runUntilDone(
+            Call call, Step step, boolean isShort, Bytes request, Promise<Answer> result) {
+        boolean isBatched =
+                isShort
+                        && request.length() <= Batcher.MAX_REQUEST_BYTES
+                        && call.user().equals(Users.ANYONE);
+        Batcher batcher = step == Step.RENEW ? renewals : step.writes() ? writes : reads;
+        Promise<Answer> sent =
+                isBatched
+                        ? batcher.add(step, request)
+                        : run(node.cluster(call.user()), step, request);
+        sent.whenDone(
                 answer -> {
-                    if (answer.kind() != Answer.Kind.BUSY) call.guard(() -> then.accept(answer));
-                    else if (!call.isClosed()) run(call, step, false, request, then);
-                };
-        if (isShort
-                && request.length() <= Batcher.MAX_REQUEST_BYTES
-                && call.user().equals(Users.ANYONE))
-            (step == Step.RENEW ? renewals : step.writes() ? writes : reads)
-                    .add(step, request, untilDone);
-        else run(node.cluster(call.user()), step, request, untilDone);
+                    if (answer.kind() != Answer.Kind.BUSY)
+                        call.guard(() -> result.complete(answer));
+                    else if (!call.isClosed()) runUntilDone(call, step, false, request, result);
+                },
+                call::fail);
     }
 
     /// A stream must outlast an overload, so its step is repeated if it is refused for that.
-    public void runPatiently(Call call, Step step, Bytes request, Consumer<Answer> then) {
-        run(
-                call,
-                step,
-                request,
-                answer -> {
-                    if (call.isStream() && answer.status().isOverload())
-                        retryLater(
-                                () -> call.attempt(() -> runPatiently(call, step, request, then)));
-                    else then.accept(answer);
-                });
+    public Promise<Answer> runPatiently(Call call, Step step, Bytes request) {
+        return Promise.repeat(() ->
+                run(call, step, request)
+                        .then(answer ->
+                                call.isStream() && answer.status().isOverload()
+                                        ? node.loop()
+                                                .pause(RETRY_DELAY)
+                                                .map(_ ->
+                                                        Optional.of(answer)
+                                                                .filter(_ -> call.isClosed()))
+                                        : Promise.of(Optional.of(answer))));
     }
 
     public void retryLater(Runnable attempt) {
@@ -235,101 +245,69 @@ public final class Keyspace {
     }
 
     /// A query is linearizable. A command may answer that it is busy.
-    public void run(Cluster cluster, Step step, Bytes request, Consumer<Answer> then) {
+    public Promise<Answer> run(Cluster cluster, Step step, Bytes request) {
         ProgramCall call = step.call(request);
-        submit(
+        return submit(
                 cluster,
                 LINEARIZABLE,
                 step.writes()
                         ? new Command.Program(Requests.UNNUMBERED, call)
-                        : new Query.Program(call),
-                then);
+                        : new Query.Program(call));
     }
 
     /// Asks the nearest replica, which needs no leader. As in etcd, a node never goes back behind
     /// what it has answered before: if that replica lags, it asks the leader.
-    public void readNearby(Cluster cluster, Step step, Bytes request, Consumer<Answer> then) {
+    public Promise<Answer> readNearby(Cluster cluster, Step step, Bytes request) {
         long atLeast = seenRevision;
-        submit(
-                cluster,
-                EVENTUAL,
-                new Query.Program(step.call(request)),
-                answer -> {
-                    if (answer.revision() >= atLeast) then.accept(answer);
-                    else
-                        checkLeader(hasLeader -> {
-                            if (hasLeader) run(cluster, step, request, then);
-                            else then.accept(answer);
-                        });
-                });
+        Promise<Answer> nearby = submit(cluster, EVENTUAL, new Query.Program(step.call(request)));
+        return nearby.then(
+                        answer -> answer.revision() >= atLeast ? Promise.of(false) : checkLeader())
+                .then(asksLeader -> asksLeader ? run(cluster, step, request) : nearby);
     }
 
     /// Like [#run]; if there is no change within `wait`, the answer is that it is busy.
-    public void awaitChanges(Answer.ChangesRequest request, Duration wait, Consumer<Answer> then) {
+    public Promise<Answer> awaitChanges(Answer.ChangesRequest request, Duration wait) {
         ProgramCall call = Step.CHANGES.call(Protobuf.encode(request));
-        submit(node.cluster(), LINEARIZABLE, new Query.Program(call, (int) wait.toMillis()), then);
+        return submit(node.cluster(), LINEARIZABLE, new Query.Program(call, (int) wait.toMillis()));
     }
 
     /// Takes steps of the deletion that `opened` has begun, until it is complete. One that has met
     /// only deleted keys takes no revision.
-    public void complete(Call call, Answer opened, Runnable then) {
-        run(
-                node.cluster(call.user()),
-                Step.CONTINUE,
-                Bytes.EMPTY,
-                answer -> {
-                    if (answer.kind() == Answer.Kind.FAILED) call.close(EtcdError.TIMEOUT.status());
-                    else if (answer.isDone() || answer.revision() > opened.revision())
-                        call.attempt(then);
-                    else complete(call, opened, then);
-                });
+    public Promise<Nothing> complete(Call call, Answer opened) {
+        return Promise.until(() ->
+                run(node.cluster(call.user()), Step.CONTINUE, Bytes.EMPTY)
+                        .map(answer -> {
+                            if (answer.kind() == Answer.Kind.FAILED)
+                                throw EtcdError.TIMEOUT.exception();
+                            return answer.isDone() || answer.revision() > opened.revision();
+                        }));
     }
 
-    private void submit(
-            Cluster cluster, List<Consistency> level, Operation operation, Consumer<Answer> then) {
+    private Promise<Answer> submit(Cluster cluster, List<Consistency> level, Operation operation) {
         TableId asked = table;
-        if (asked == null) {
-            node.loop().execute(() -> then.accept(Answer.failed(EtcdError.NO_LEADER.status())));
-            return;
-        }
-        if (operation instanceof Command && firstEpoch.isUnchecked(asked)) {
-            firstEpoch
-                    .ensure(asked)
-                    .whenDone(
-                            _ -> send(cluster, asked, level, operation, then),
-                            RequestFailure.class,
-                            failure -> then.accept(Answer.failed(statusOf(failure.outcome()))));
-        } else {
-            send(cluster, asked, level, operation, then);
-        }
+        if (asked == null)
+            return node.loop()
+                    .pause(Duration.ZERO)
+                    .map(_ -> Answer.failed(EtcdError.NO_LEADER.status()));
+        var request =
+                new ClientRequest(
+                        asked, ShardId.NONE, level, operation, TraceContext.NONE, DEADLINE);
+        boolean needsEpoch = operation instanceof Command && firstEpoch.isUnchecked(asked);
+        Promise<Outcome.Done> sent =
+                needsEpoch
+                        ? firstEpoch.ensure(asked).then(_ -> cluster.submit(request))
+                        : cluster.submit(request);
+        return sent.map(
+                        done -> {
+                            if (level.equals(LINEARIZABLE)) leaderCheck.leaderHasAnswered();
+                            return answerOf(done, asked);
+                        })
+                .recover(RequestFailure.class, Keyspace::failed);
     }
 
-    private void send(
-            Cluster cluster,
-            TableId asked,
-            List<Consistency> level,
-            Operation operation,
-            Consumer<Answer> then) {
-        RequestFailure.outcomeOf(
-                        cluster.submit(
-                                new ClientRequest(
-                                        asked,
-                                        ShardId.NONE,
-                                        level,
-                                        operation,
-                                        TraceContext.NONE,
-                                        DEADLINE)))
-                .whenDone(outcome -> {
-                    if (outcome instanceof Outcome.Done && level.equals(LINEARIZABLE))
-                        leaderCheck.leaderHasAnswered();
-                    then.accept(answerOf(outcome, asked));
-                });
-    }
-
-    private Answer answerOf(Outcome outcome, TableId asked) {
-        if (!(outcome instanceof Outcome.Done done
-                && done.result() instanceof Result.ProgramOutput(Bytes output)))
-            return Answer.failed(statusOf(outcome));
+    private Answer answerOf(Outcome.Done done, TableId asked) {
+        if (!(done.result() instanceof Result.ProgramOutput(Bytes output)))
+            return Answer.failed(statusOf(done));
         if (output.isEmpty()) return new Answer(Answer.Kind.BUSY, 0, output);
         Answer answer = Protobuf.decode(Answer.class, output);
         if (table == null || !(asked.equals(table) || node.view().isCopyOf(table, asked)))

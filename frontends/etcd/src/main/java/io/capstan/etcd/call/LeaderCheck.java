@@ -1,11 +1,11 @@
 package io.capstan.etcd.call;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.etcd.keyspace.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /// Finds out whether the keyspace has a leader. A node forgets the leader after any refusal, and
 /// may never have heard of it. So it asks a linearizable query before it says that there is none.
@@ -14,22 +14,21 @@ final class LeaderCheck {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final Keyspace keyspace;
-    private List<Consumer<Boolean>> waiting = new ArrayList<>();
+    private List<Promise<Boolean>> waiting = new ArrayList<>();
     private Runnable cancelTimer = () -> {};
 
     LeaderCheck(Keyspace keyspace) {
         this.keyspace = keyspace;
     }
 
-    void run(Consumer<Boolean> then) {
-        if (keyspace.leader().isPresent()) {
-            then.accept(true);
-            return;
-        }
-        waiting.add(then);
-        if (waiting.size() > 1) return;
+    Promise<Boolean> run() {
+        if (keyspace.leader().isPresent()) return Promise.of(true);
+        Promise<Boolean> result = new Promise<>();
+        waiting.add(result);
+        if (waiting.size() > 1) return result;
         cancelTimer = keyspace.node().loop().schedule(PATIENCE, () -> end(false));
-        keyspace.run(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY, _ -> {});
+        keyspace.run(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY).whenDone(_ -> {});
+        return result;
     }
 
     /// Any linearizable answer counts, since a busy node may shed the check's own query.
@@ -38,10 +37,10 @@ final class LeaderCheck {
     }
 
     private void end(boolean hasLeader) {
-        List<Consumer<Boolean>> all = waiting;
+        List<Promise<Boolean>> all = waiting;
         waiting = new ArrayList<>();
         cancelTimer.run();
-        for (Consumer<Boolean> each : all)
-            keyspace.node().loop().execute(() -> each.accept(hasLeader));
+        for (Promise<Boolean> each : all)
+            keyspace.node().loop().execute(() -> each.complete(hasLeader));
     }
 }

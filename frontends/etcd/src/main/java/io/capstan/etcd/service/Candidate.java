@@ -86,11 +86,8 @@ final class Candidate {
                                 RequestOp.of(put),
                                 RequestOp.of(RangeRequest.of(Keys.only(key), 0, 0))),
                         List.of());
-        keyspace.run(
-                call,
-                Step.TXN,
-                request,
-                answer -> {
+        keyspace.run(call, Step.TXN, request)
+                .whenDone(answer -> {
                     if (answer.isDone()) entered(found(answer.as(TxnResponse.class), 1).getFirst());
                     else failedToEnter(value, answer.status());
                 });
@@ -129,11 +126,8 @@ final class Candidate {
                         List.of(Compare.createdAt(key, own.createRevision())),
                         List.of(RequestOp.of(ahead)),
                         List.of());
-        keyspace.run(
-                call,
-                Step.READING_TXN,
-                request,
-                answer -> {
+        keyspace.run(call, Step.READING_TXN, request)
+                .whenDone(answer -> {
                     if (answer.isDone())
                         call.attempt(
                                 () -> looked(own, answer.as(TxnResponse.class), answer.revision()));
@@ -200,11 +194,8 @@ final class Candidate {
                         Bytes.EMPTY,
                         0,
                         Bytes.EMPTY);
-        keyspace.run(
-                keyspace.node().cluster(),
-                Step.TXN,
-                Protobuf.encode(removal(isUnchanged)),
-                answer -> {
+        keyspace.run(keyspace.node().cluster(), Step.TXN, Protobuf.encode(removal(isUnchanged)))
+                .whenDone(answer -> {
                     if (answer.kind() == Answer.Kind.BUSY || isPassing(answer.status()))
                         keyspace.retryLater(this::leave);
                 });

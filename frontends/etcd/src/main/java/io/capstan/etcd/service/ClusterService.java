@@ -1,13 +1,11 @@
 package io.capstan.etcd.service;
 
 import io.capstan.client.ClientRequest;
-import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.AdminOperation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.etcd.auth.Access;
@@ -129,60 +127,57 @@ record ClusterService(Keyspace keyspace, Access access) {
                                     errors,
                                     bytes));
                 });
-        keyspace.checkLeader(_ ->
-                keyspace.readNearby(
-                        keyspace.node().cluster(call.user()), Step.SUMMARY, Bytes.EMPTY, reply));
+        keyspace.checkLeader()
+                .whenDone(_ ->
+                        keyspace.readNearby(
+                                        keyspace.node().cluster(call.user()),
+                                        Step.SUMMARY,
+                                        Bytes.EMPTY)
+                                .whenDone(reply));
     }
 
     void alarm(Call call, Cluster.AlarmRequest request, Bytes encoded) {
         if (request.action() != Cluster.AlarmAction.GET) {
             access.requireAdministrator(call);
-            keyspace.run(call, Step.ALARM, request, call::reply);
+            keyspace.run(call, Step.ALARM, request).whenDone(call::reply);
             return;
         }
-        keyspace.run(
-                call,
-                Step.SUMMARY,
-                Bytes.EMPTY,
-                call.then(answer -> {
-                    List<Cluster.Alarm> alarms =
-                            answer.as(Answer.Summary.class).alarms().stream()
-                                    .filter(alarm ->
-                                            request.alarm() == Cluster.AlarmType.NONE
-                                                    || alarm.alarm() == request.alarm())
-                                    .toList();
-                    call.reply(answer.revision(), new Cluster.AlarmResponse(null, alarms));
-                }));
+        keyspace.run(call, Step.SUMMARY, Bytes.EMPTY)
+                .whenDone(
+                        call.then(answer -> {
+                            List<Cluster.Alarm> alarms =
+                                    answer.as(Answer.Summary.class).alarms().stream()
+                                            .filter(alarm ->
+                                                    request.alarm() == Cluster.AlarmType.NONE
+                                                            || alarm.alarm() == request.alarm())
+                                            .toList();
+                            call.reply(answer.revision(), new Cluster.AlarmResponse(null, alarms));
+                        }));
     }
 
     /// Nothing needs it. It only waits until compacted history is gone.
     void defragment(Call call, Header.Empty request, Bytes encoded) {
         access.requireAdministrator(call);
-        keyspace.run(
-                call,
-                Step.RELEASE,
-                new Kv.CompactionRequest(Long.MAX_VALUE, true),
-                call.then(_ -> call.reply(0)));
+        keyspace.run(call, Step.RELEASE, new Kv.CompactionRequest(Long.MAX_VALUE, true))
+                .whenDone(call.then(_ -> call.reply(0)));
     }
 
     /// Each node asks its own replica, so that equal hashes mean something.
     void hash(Call call, Cluster.HashRequest request, Bytes encoded) {
         access.requireAdministrator(call);
-        keyspace.run(
-                call,
-                Step.SUMMARY,
-                Bytes.EMPTY,
-                call.then(_ ->
-                        keyspace.readNearby(
-                                keyspace.node().cluster(call.user()),
-                                Step.HASH,
-                                Protobuf.encode(request),
-                                call::reply)));
+        keyspace.run(call, Step.SUMMARY, Bytes.EMPTY)
+                .whenDone(
+                        call.then(_ ->
+                                keyspace.readNearby(
+                                                keyspace.node().cluster(call.user()),
+                                                Step.HASH,
+                                                Protobuf.encode(request))
+                                        .whenDone(call::reply)));
     }
 
     void moveLeader(Call call, Cluster.MoveLeaderRequest request, Bytes encoded) {
         access.requireAdministrator(call);
-        keyspace.checkLeader(_ -> call.attempt(() -> moveLeader(call, request)));
+        keyspace.checkLeader().whenDone(_ -> call.attempt(() -> moveLeader(call, request)));
     }
 
     private void moveLeader(Call call, Cluster.MoveLeaderRequest request) {
@@ -208,12 +203,11 @@ record ClusterService(Keyspace keyspace, Access access) {
                         new AdminOperation.TransferLeadership(target),
                         TraceContext.NONE,
                         Duration.ofSeconds(7));
-        RequestFailure.outcomeOf(keyspace.node().cluster().submit(transfer))
-                .whenDone(outcome -> {
-                    if (outcome instanceof Outcome.Done)
-                        keyspace.run(call, Step.CONTINUE, Bytes.EMPTY, _ -> call.reply(0));
-                    else call.close(Keyspace.statusOf(outcome));
-                });
+        keyspace.node()
+                .cluster()
+                .submit(transfer)
+                .then(_ -> keyspace.run(call, Step.CONTINUE, Bytes.EMPTY))
+                .whenDone(_ -> call.reply(0), call::fail);
     }
 
     void load(Call call, Migration.ImportRequest request, Bytes encoded) {
@@ -222,6 +216,6 @@ record ClusterService(Keyspace keyspace, Access access) {
             RequestChecks.put(Kv.PutRequest.of(kv.key(), kv.value(), kv.lease()));
             if (kv.modRevision() <= 0) throw EtcdError.FUTURE_REVISION.exception();
         }
-        keyspace.run(call, Step.IMPORT, encoded, call::reply);
+        keyspace.run(call, Step.IMPORT, encoded).whenDone(call::reply);
     }
 }

@@ -1,5 +1,7 @@
 package io.capstan.etcd.service;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.etcd.auth.Access;
@@ -46,11 +48,8 @@ record ConcurrencyService(
     void unlock(Call call, Concurrency.UnlockRequest request, Bytes encoded) {
         RequestChecks.key(request.key());
         access.require(call, Privilege.WRITE, Keys.only(request.key()));
-        keyspace.run(
-                call,
-                Step.DELETE,
-                Kv.DeleteRangeRequest.of(Keys.only(request.key())),
-                call.then(answer -> call.reply(answer.revision())));
+        keyspace.run(call, Step.DELETE, Kv.DeleteRangeRequest.of(Keys.only(request.key())))
+                .whenDone(call.then(answer -> call.reply(answer.revision())));
     }
 
     void campaign(Call call, Concurrency.CampaignRequest request, Bytes encoded) {
@@ -77,24 +76,25 @@ record ConcurrencyService(
         access.require(call, Privilege.READ, Keys.withPrefix(prefix(name)));
         access.require(call, Privilege.WRITE, Keys.only(Candidate.keyOf(prefix(name), lease)));
         if (lease == 0)
-            keyspace.run(
-                    call,
-                    Step.GRANT,
-                    new Lease.GrantRequest(OWN_LEASE_SECONDS, 0),
-                    call.then(answer ->
-                            compete(call, name, answer.as(Lease.Granted.class).id(), value, won)));
+            keyspace.run(call, Step.GRANT, new Lease.GrantRequest(OWN_LEASE_SECONDS, 0))
+                    .whenDone(
+                            call.then(answer ->
+                                    compete(
+                                            call,
+                                            name,
+                                            answer.as(Lease.Granted.class).id(),
+                                            value,
+                                            won)));
         else
-            admit(
-                    call,
-                    lease,
-                    name.length() + value.length(),
-                    () ->
+            call.after(
+                    admit(call, lease, name.length() + value.length()),
+                    _ ->
                             new Candidate(call, keyspace, watchers, prefix(name), lease, won)
                                     .enter(value));
     }
 
-    private void admit(Call call, long lease, int bytes, Runnable write) {
-        leases.authorize(call, List.of(lease), () -> quota.admit(call, bytes, write));
+    private Promise<Nothing> admit(Call call, long lease, int bytes) {
+        return leases.authorize(call, List.of(lease)).then(_ -> quota.admit(call, bytes));
     }
 
     void proclaim(Call call, Concurrency.ProclaimRequest request, Bytes encoded) {
@@ -107,29 +107,24 @@ record ConcurrencyService(
                         List.of(Kv.Compare.createdAt(leader.key(), leader.rev())),
                         List.of(Kv.RequestOp.of(put)),
                         List.of());
-        admit(
-                call,
-                leader.lease(),
-                encoded.length(),
-                () ->
-                        keyspace.run(
-                                call,
-                                Step.TXN,
-                                guarded,
-                                call.then(answer -> {
-                                    if (!answer.as(Kv.TxnResponse.class).succeeded())
-                                        throw EtcdError.ELECTION_NOT_LEADER.exception();
-                                    call.reply(answer.revision());
-                                })));
+        admit(call, leader.lease(), encoded.length())
+                .then(_ -> keyspace.run(call, Step.TXN, guarded))
+                .whenDone(
+                        call.then(answer -> {
+                            if (!answer.as(Kv.TxnResponse.class).succeeded())
+                                throw EtcdError.ELECTION_NOT_LEADER.exception();
+                            call.reply(answer.revision());
+                        }),
+                        call::fail);
     }
 
     void resign(Call call, Concurrency.ResignRequest request, Bytes encoded) {
         LeaderKey leader = authorized(call, request.leader());
         keyspace.run(
-                call,
-                Step.TXN,
-                Candidate.removal(Kv.Compare.createdAt(leader.key(), leader.rev())),
-                call.then(answer -> call.reply(answer.revision())));
+                        call,
+                        Step.TXN,
+                        Candidate.removal(Kv.Compare.createdAt(leader.key(), leader.rev())))
+                .whenDone(call.then(answer -> call.reply(answer.revision())));
     }
 
     private LeaderKey authorized(Call call, @Nullable LeaderKey leader) {
@@ -153,15 +148,17 @@ record ConcurrencyService(
     private void readLeader(Call call, Keys candidates, ObjLongConsumer<Optional<KeyValue>> then) {
         access.require(call, Privilege.READ, candidates);
         keyspace.runPatiently(
-                call,
-                Step.RANGE,
-                Protobuf.encode(Kv.RangeRequest.byCreation(candidates, Kv.SortOrder.ASCEND, 0)),
-                call.then(answer -> {
-                    if (!answer.isDone()) throw EtcdError.ANSWER_TOO_LARGE.exception();
-                    then.accept(
-                            answer.as(Kv.RangeResponse.class).kvs().stream().findFirst(),
-                            answer.revision());
-                }));
+                        call,
+                        Step.RANGE,
+                        Protobuf.encode(
+                                Kv.RangeRequest.byCreation(candidates, Kv.SortOrder.ASCEND, 0)))
+                .whenDone(
+                        call.then(answer -> {
+                            if (!answer.isDone()) throw EtcdError.ANSWER_TOO_LARGE.exception();
+                            then.accept(
+                                    answer.as(Kv.RangeResponse.class).kvs().stream().findFirst(),
+                                    answer.revision());
+                        }));
     }
 
     void observe(Call call, Concurrency.LeaderRequest request, Bytes encoded) {

@@ -1,5 +1,6 @@
 package io.capstan.etcd.service;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.etcd.auth.Access;
@@ -18,11 +19,11 @@ import io.capstan.etcd.message.Kv.RangeRequest;
 import io.capstan.etcd.message.Kv.RangeResponse;
 import io.capstan.etcd.message.Kv.RequestOp;
 import io.capstan.etcd.message.Kv.TxnRequest;
+import io.capstan.etcd.message.StatusException;
 import io.capstan.etcd.space.Quota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 
 /// The service `KV`. It checks a request and its user's permissions, and passes it on as it came.
 record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota quota) {
@@ -30,81 +31,54 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota qu
     void range(Call call, RangeRequest request, Bytes encoded) {
         RequestChecks.range(request);
         access.require(call, Privilege.READ, request.keys());
-        read(
-                call,
-                Step.RANGE,
-                request.keys().isSingle(),
-                encoded,
-                request.serializable(),
-                call.then(answer -> {
-                    if (answer.isDone()) {
-                        call.reply(answer);
-                        return;
-                    }
-                    long revision = request.revision() > 0 ? request.revision() : answer.revision();
-                    new PagedRange(
-                                    keyspace,
-                                    call,
-                                    request,
-                                    revision,
-                                    all ->
-                                            call.reply(
-                                                    answer.revision(),
-                                                    new RangeResponse(
-                                                            null,
-                                                            List.of(),
-                                                            all.more(),
-                                                            all.count()),
-                                                    KeyList.ofRange(all.kvs())),
-                                    status -> {
-                                        if (status.is(EtcdError.COMPACTED)
-                                                && request.revision() <= 0)
-                                            call.attempt(() -> range(call, request, encoded));
-                                        else call.close(status);
-                                    })
-                            .read(request.keys());
-                }));
+        boolean isSingle = request.keys().isSingle();
+        read(call, Step.RANGE, isSingle, encoded, request.serializable())
+                .whenDone(
+                        call.then(answer -> {
+                            if (answer.isDone()) call.reply(answer);
+                            else readPages(call, request, encoded, answer.revision());
+                        }));
     }
 
-    private void read(
-            Call call,
-            Step step,
-            boolean isShort,
-            Bytes request,
-            boolean isSerializable,
-            Consumer<Answer> then) {
-        if (isSerializable)
-            keyspace.readNearby(
-                    keyspace.node().cluster(call.user()),
-                    step,
-                    request,
-                    answer -> call.attempt(() -> then.accept(answer)));
-        else keyspace.run(call, step, isShort, request, then);
+    private void readPages(Call call, RangeRequest request, Bytes encoded, long now) {
+        new PagedRange(keyspace, call, request, request.revision() > 0 ? request.revision() : now)
+                .read(request.keys())
+                .whenDone(
+                        all -> {
+                            var head = new RangeResponse(null, List.of(), all.more(), all.count());
+                            call.reply(now, head, KeyList.ofRange(all.kvs()));
+                        },
+                        StatusException.class,
+                        why -> {
+                            if (why.status().is(EtcdError.COMPACTED) && request.revision() <= 0)
+                                call.attempt(() -> range(call, request, encoded));
+                            else call.fail(why);
+                        });
+    }
+
+    private Promise<Answer> read(
+            Call call, Step step, boolean isShort, Bytes request, boolean isSerializable) {
+        return isSerializable
+                ? keyspace.readNearby(keyspace.node().cluster(call.user()), step, request)
+                : keyspace.run(call, step, isShort, request);
     }
 
     void put(Call call, PutRequest request, Bytes encoded) {
         RequestChecks.put(request);
         RequestChecks.size(encoded);
         authorize(call, request);
-        leases.authorize(
-                call,
-                List.of(request.lease()),
-                () ->
-                        quota.admit(
-                                call,
-                                encoded.length(),
-                                () -> keyspace.run(call, Step.PUT, encoded, call::reply)));
+        leases.authorize(call, List.of(request.lease()))
+                .then(_ -> quota.admit(call, encoded.length()))
+                .then(_ -> keyspace.run(call, Step.PUT, encoded))
+                .whenDone(call::reply, call::fail);
     }
 
     void deleteRange(Call call, DeleteRangeRequest request, Bytes encoded) {
         RequestChecks.key(request.key());
         RequestChecks.size(encoded);
         authorize(call, request);
-        keyspace.run(
-                call,
-                Step.DELETE,
-                encoded,
-                answer -> {
+        keyspace.run(call, Step.DELETE, encoded)
+                .whenDone(answer -> {
                     if (answer.kind() == Answer.Kind.OPENED) finishDeletion(call, request, answer);
                     else call.reply(answer);
                 });
@@ -117,23 +91,18 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota qu
                 request.prevKv()
                         ? RangeRequest.of(request.keys(), 0, before)
                         : RangeRequest.count(request.keys(), before);
-        new PagedRange(
-                        keyspace,
-                        call,
-                        deleted,
-                        before,
-                        found ->
-                                keyspace.complete(
-                                        call,
-                                        opened,
-                                        () ->
-                                                call.reply(
-                                                        found.count() > 0 ? before + 1 : before,
-                                                        new Kv.DeleteRangeResponse(
-                                                                null, found.count(), List.of()),
-                                                        KeyList.ofDeletion(found.kvs()))),
-                        _ -> call.close(EtcdError.TIMEOUT.status()))
-                .read(request.keys());
+        call.after(
+                new PagedRange(keyspace, call, deleted, before)
+                        .read(request.keys())
+                        .recover(
+                                StatusException.class,
+                                _ -> Promise.failed(EtcdError.TIMEOUT.exception()))
+                        .then(found -> keyspace.complete(call, opened).map(_ -> found)),
+                found ->
+                        call.reply(
+                                found.count() > 0 ? before + 1 : before,
+                                new Kv.DeleteRangeResponse(null, found.count(), List.of()),
+                                KeyList.ofDeletion(found.kvs())));
     }
 
     void txn(Call call, TxnRequest request, Bytes encoded) {
@@ -148,16 +117,14 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota qu
                                     .allMatch(op ->
                                             op.request() instanceof RangeRequest range
                                                     && range.serializable());
-            read(call, Step.READING_TXN, false, encoded, isSerializable, call::reply);
+            call.after(read(call, Step.READING_TXN, false, encoded, isSerializable), call::reply);
         } else {
             RequestChecks.size(encoded);
-            Runnable write = () -> keyspace.run(call, Step.TXN, encoded, call::reply);
-            leases.authorize(
-                    call,
-                    leaseIds,
-                    KeyspaceProgram.hasPut(request)
-                            ? () -> quota.admit(call, encoded.length(), write)
-                            : write);
+            boolean grows = KeyspaceProgram.hasPut(request);
+            leases.authorize(call, leaseIds)
+                    .then(_ -> grows ? quota.admit(call, encoded.length()) : Promise.done())
+                    .then(_ -> keyspace.run(call, Step.TXN, encoded))
+                    .whenDone(call::reply, call::fail);
         }
     }
 
@@ -188,6 +155,6 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota qu
 
     void compact(Call call, Kv.CompactionRequest request, Bytes encoded) {
         access.require(call, Privilege.WRITE, Keys.ALL);
-        keyspace.run(call, Step.COMPACT, encoded, call::reply);
+        keyspace.run(call, Step.COMPACT, encoded).whenDone(call::reply);
     }
 }

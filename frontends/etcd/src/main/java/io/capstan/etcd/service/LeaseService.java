@@ -1,5 +1,7 @@
 package io.capstan.etcd.service;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.etcd.auth.Access;
@@ -15,10 +17,8 @@ import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Status;
 import io.capstan.etcd.space.Quota;
 import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The service `Lease`. To use, renew or revoke a lease, a user must be allowed to write all keys
@@ -30,71 +30,59 @@ record LeaseService(Keyspace keyspace, Access access, Quota quota) {
     /// More renewals of a stream wait until the earlier ones are answered.
     private static final int MAX_RENEWALS_IN_FLIGHT = 64;
 
-    /// Runs `then` if the user may write the keys of these leases.
-    void authorize(Call call, List<Long> ids, Runnable then) {
-        if (access.isUnrestricted(call)) then.run();
-        else authorizeEach(call, ids.stream().filter(id -> id != 0).distinct().iterator(), then);
-    }
-
-    private void authorizeEach(Call call, Iterator<Long> ids, Runnable then) {
-        if (!ids.hasNext()) {
-            then.run();
-            return;
-        }
-        Bytes request = Protobuf.encode(new Lease.TimeToLiveRequest(ids.next(), true));
-        Consumer<Answer> check =
-                call.then(answer -> {
-                    requireForKeys(call, Privilege.WRITE, answer);
-                    authorizeEach(call, ids, then);
+    /// Fails unless the user may write the keys of these leases.
+    Promise<Nothing> authorize(Call call, List<Long> ids) {
+        if (access.isUnrestricted(call)) return Promise.done();
+        return Promise.forEach(
+                ids.stream().filter(id -> id != 0).distinct().toList(),
+                id -> {
+                    Bytes request = Protobuf.encode(new Lease.TimeToLiveRequest(id, true));
+                    return call.require(keyspace.runPatiently(call, Step.TIME_TO_LIVE, request))
+                            .map(answer -> requireForKeys(call, Privilege.WRITE, answer));
                 });
-        keyspace.runPatiently(call, Step.TIME_TO_LIVE, request, check);
     }
 
-    private void requireForKeys(Call call, Privilege privilege, Answer timeToLive) {
+    private Answer requireForKeys(Call call, Privilege privilege, Answer timeToLive) {
         for (Bytes key : timeToLive.as(Lease.TimeToLiveResponse.class).keys())
             access.require(call, privilege, Keys.only(key));
+        return timeToLive;
     }
 
     void grant(Call call, Lease.GrantRequest request, Bytes encoded) {
         access.requireSome(call, Privilege.WRITE);
-        quota.admit(
-                call, encoded.length(), () -> keyspace.run(call, Step.GRANT, request, call::reply));
+        quota.admit(call, encoded.length())
+                .then(_ -> keyspace.run(call, Step.GRANT, request))
+                .whenDone(call::reply, call::fail);
     }
 
     void revoke(Call call, Lease.Id request, Bytes encoded) {
         access.requireSome(call, Privilege.WRITE);
-        authorize(
-                call,
-                List.of(request.id()),
-                () ->
-                        keyspace.run(
-                                call,
-                                Step.REVOKE,
-                                request,
-                                answer -> {
-                                    if (answer.kind() == Answer.Kind.OPENED)
-                                        keyspace.complete(
-                                                call,
-                                                answer,
-                                                () -> call.reply(answer.revision() + 1));
-                                    else call.reply(answer);
-                                }));
+        authorize(call, List.of(request.id()))
+                .then(_ -> keyspace.run(call, Step.REVOKE, request))
+                .whenDone(
+                        answer -> {
+                            if (answer.kind() != Answer.Kind.OPENED) call.reply(answer);
+                            else
+                                call.after(
+                                        keyspace.complete(call, answer),
+                                        _ -> call.reply(answer.revision() + 1));
+                        },
+                        call::fail);
     }
 
     void timeToLive(Call call, Lease.TimeToLiveRequest request, Bytes encoded) {
-        keyspace.run(
-                call,
-                Step.TIME_TO_LIVE,
-                request,
-                call.then(answer -> {
-                    if (!access.isUnrestricted(call)) requireForKeys(call, Privilege.READ, answer);
-                    call.reply(answer);
-                }));
+        keyspace.run(call, Step.TIME_TO_LIVE, request)
+                .whenDone(
+                        call.then(answer -> {
+                            if (!access.isUnrestricted(call))
+                                requireForKeys(call, Privilege.READ, answer);
+                            call.reply(answer);
+                        }));
     }
 
     void list(Call call, Header.Empty request, Bytes encoded) {
         access.requireSome(call, Privilege.READ);
-        keyspace.run(call, Step.LEASES, Bytes.EMPTY, call::reply);
+        keyspace.run(call, Step.LEASES, Bytes.EMPTY).whenDone(call::reply);
     }
 
     Method.Receiver<Lease.Id> keepAlive(Call call) {
@@ -155,18 +143,15 @@ record LeaseService(Keyspace keyspace, Access access, Quota quota) {
 
         private void renew(Renewal renewal) {
             inFlight.add(renewal);
-            authorize(
-                    call,
-                    List.of(renewal.lease.id()),
-                    () ->
-                            keyspace.runPatiently(
-                                    call,
-                                    Step.RENEW,
-                                    Protobuf.encode(renewal.lease),
-                                    call.then(answer -> {
-                                        renewal.answer = answer;
-                                        advance();
-                                    })));
+            authorize(call, List.of(renewal.lease.id()))
+                    .then(_ ->
+                            keyspace.runPatiently(call, Step.RENEW, Protobuf.encode(renewal.lease)))
+                    .whenDone(
+                            call.then(answer -> {
+                                renewal.answer = answer;
+                                advance();
+                            }),
+                            call::fail);
         }
     }
 }

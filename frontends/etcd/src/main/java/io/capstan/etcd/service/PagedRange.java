@@ -1,5 +1,6 @@
 package io.capstan.etcd.service;
 
+import io.capstan.client.Promise;
 import io.capstan.etcd.call.Call;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.keyspace.Answer;
@@ -11,7 +12,7 @@ import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Kv.RangeRequest;
 import io.capstan.etcd.message.Kv.RangeResponse;
 import io.capstan.etcd.message.Status;
-import java.util.function.Consumer;
+import io.capstan.etcd.message.StatusException;
 
 /// Reads a range in pages, all at one revision. What it collects is charged to the call.
 final class PagedRange {
@@ -22,45 +23,35 @@ final class PagedRange {
     private final Call call;
     private final long revision;
     private final Selection selection;
-    private final Consumer<RangeResponse> then;
-    private final Consumer<Status> failed;
+    private final Promise<RangeResponse> result = new Promise<>();
     private long chargedBytes;
 
-    PagedRange(
-            Keyspace keyspace,
-            Call call,
-            RangeRequest request,
-            long revision,
-            Consumer<RangeResponse> then,
-            Consumer<Status> failed) {
+    PagedRange(Keyspace keyspace, Call call, RangeRequest request, long revision) {
         this.keyspace = keyspace;
         this.call = call;
         this.revision = revision;
-        this.then = then;
-        this.failed = failed;
+
         selection = new Selection(request);
     }
 
-    void read(Keys rest) {
+    Promise<RangeResponse> read(Keys rest) {
         RangeRequest page =
                 selection.needsValues()
                         ? RangeRequest.of(rest, 0, revision)
                         : RangeRequest.count(rest, revision);
-        keyspace.run(
-                call,
-                Step.PAGE,
-                page,
-                answer -> {
+        keyspace.run(call, Step.PAGE, page)
+                .whenDone(answer -> {
                     if (answer.isDone()) add(answer.as(Answer.Page.class), rest);
                     else fail(answer.status());
                 });
+        return result;
     }
 
     private void add(Answer.Page page, Keys asked) {
         for (KeyValue kv : page.kvs()) if (selection.counts(kv)) selection.add(detached(kv));
         if (selection.bytes() > MAX_ANSWER_BYTES) fail(EtcdError.ANSWER_TOO_LARGE.status());
         else if (!charge()) fail(EtcdError.NO_MEMORY.status());
-        else if (!page.more() || asked.isSingle()) then.accept(selection.response(null));
+        else if (!page.more() || asked.isSingle()) result.complete(selection.response(null));
         else if (!call.isClosed()) read(asked.from(page.rest()));
     }
 
@@ -85,6 +76,6 @@ final class PagedRange {
 
     private void fail(Status status) {
         call.memory().release(chargedBytes);
-        failed.accept(status);
+        result.fail(new StatusException(status));
     }
 }

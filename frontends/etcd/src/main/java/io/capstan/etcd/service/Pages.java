@@ -105,12 +105,15 @@ public record Pages(Keyspace keyspace, LongSupplier residentBytes) {
                                         && answer.as(Answer.Summary.class).alarms().isEmpty());
         if (!keyspace.exists()) then.accept(true);
         else if (exchange.query().contains("serializable=true"))
-            keyspace.readNearby(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY, judge);
+            keyspace.readNearby(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY)
+                    .whenDone(judge);
         else
-            keyspace.checkLeader(hasLeader -> {
-                if (hasLeader)
-                    keyspace.run(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY, judge);
-                else then.accept(false);
-            });
+            keyspace.checkLeader()
+                    .whenDone(hasLeader -> {
+                        if (hasLeader)
+                            keyspace.run(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY)
+                                    .whenDone(judge);
+                        else then.accept(false);
+                    });
     }
 }

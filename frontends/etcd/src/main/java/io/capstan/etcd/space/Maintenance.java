@@ -84,11 +84,8 @@ public final class Maintenance {
     /// What fails is repeated at the next tick.
     private void run(Step step, Bytes request, Consumer<Answer> then) {
         isRunning = true;
-        keyspace.run(
-                node.cluster(),
-                step,
-                request,
-                answer -> {
+        keyspace.run(node.cluster(), step, request)
+                .whenDone(answer -> {
                     isRunning = false;
                     if (answer.isDone()) then.accept(answer);
                 });

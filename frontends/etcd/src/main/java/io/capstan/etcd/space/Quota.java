@@ -1,5 +1,7 @@
 package io.capstan.etcd.space;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.etcd.call.Call;
 import io.capstan.etcd.call.Keyspace;
@@ -34,27 +36,22 @@ public final class Quota {
         creditBytes = (limitBytes - usedBytes) / CREDIT_DIVISOR;
     }
 
-    /// Runs `write` if there is space for it, and otherwise ends the call.
-    public void admit(Call call, int requestBytes, Runnable write) {
+    /// Fails unless there is space for the write.
+    public Promise<Nothing> admit(Call call, int requestBytes) {
         long bytes = (long) CHANGE_BYTES + requestBytes;
         creditBytes -= bytes;
-        if (limitBytes == 0 || creditBytes >= 0) {
-            write.run();
-            return;
-        }
-        keyspace.run(
-                call,
-                Step.SUMMARY,
-                Bytes.EMPTY,
-                call.then(answer -> {
+        if (limitBytes == 0 || creditBytes >= 0) return Promise.done();
+        return call.require(keyspace.run(call, Step.SUMMARY, Bytes.EMPTY))
+                .then(answer -> {
                     Answer.Summary summary = answer.as(Answer.Summary.class);
                     measured(summary.bytes() + bytes);
-                    if (summary.bytes() + bytes <= limitBytes) write.run();
-                    else refuse(call, summary.alarms());
-                }));
+                    return summary.bytes() + bytes <= limitBytes
+                            ? Promise.done()
+                            : refuse(call, summary.alarms());
+                });
     }
 
-    private void refuse(Call call, List<Cluster.Alarm> raised) {
+    private Promise<Nothing> refuse(Call call, List<Cluster.Alarm> raised) {
         if (raised.stream().anyMatch(each -> each.alarm() == Cluster.AlarmType.NOSPACE))
             throw EtcdError.NO_SPACE.exception();
         var alarm =
@@ -62,6 +59,7 @@ public final class Quota {
                         Cluster.AlarmAction.ACTIVATE,
                         keyspace.node().view().self().value(),
                         Cluster.AlarmType.NOSPACE);
-        keyspace.run(call, Step.ALARM, alarm, _ -> call.close(EtcdError.NO_SPACE.status()));
+        return keyspace.run(call, Step.ALARM, alarm)
+                .then(_ -> Promise.failed(EtcdError.NO_SPACE.exception()));
     }
 }

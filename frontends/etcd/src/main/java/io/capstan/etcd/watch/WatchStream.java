@@ -80,20 +80,18 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
         waiting = new ArrayList<>();
         isHandling = true;
         if (requests.size() >= MAX_WAITING_REQUESTS) call.exchange().pauseBody(false);
-        keyspace.runPatiently(
-                call,
-                Step.SUMMARY,
-                Bytes.EMPTY,
-                call.then(answer -> {
-                    long compacted = answer.as(Answer.Summary.class).compacted();
-                    for (WatchRequest request : requests)
-                        if (!call.isClosed()) handle(request, compacted);
-                    watchers.resumeAll(created);
-                    created.clear();
-                    reportProgress();
-                    isHandling = false;
-                    handleWaiting();
-                }));
+        keyspace.runPatiently(call, Step.SUMMARY, Bytes.EMPTY)
+                .whenDone(
+                        call.then(answer -> {
+                            long compacted = answer.as(Answer.Summary.class).compacted();
+                            for (WatchRequest request : requests)
+                                if (!call.isClosed()) handle(request, compacted);
+                            watchers.resumeAll(created);
+                            created.clear();
+                            reportProgress();
+                            isHandling = false;
+                            handleWaiting();
+                        }));
     }
 
     private void handle(WatchRequest request, long compacted) {

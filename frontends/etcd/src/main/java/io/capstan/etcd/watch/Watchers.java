@@ -112,10 +112,8 @@ public final class Watchers {
 
     private void follow(HistoryReader reader) {
         if (!reader.equals(follower)) return;
-        keyspace.awaitChanges(
-                new Answer.ChangesRequest(reader.next(), Keys.ALL, true, true),
-                WAIT,
-                answer -> {
+        keyspace.awaitChanges(new Answer.ChangesRequest(reader.next(), Keys.ALL, true, true), WAIT)
+                .whenDone(answer -> {
                     if (!reader.equals(follower)) return;
                     if (answer.isDone()) followed(reader, answer);
                     else if (answer.kind() == Answer.Kind.BUSY) follow(reader);
@@ -274,11 +272,8 @@ public final class Watchers {
             keyspace.retryLater(() -> endTurn(watcher));
             return;
         }
-        keyspace.run(
-                keyspace.node().cluster(),
-                Step.CHANGES,
-                request,
-                answer -> {
+        keyspace.run(keyspace.node().cluster(), Step.CHANGES, request)
+                .whenDone(answer -> {
                     held.close();
                     if (watcher.phase == Phase.ENDED) endTurn(watcher);
                     else if (answer.isDone()) wasRead(watcher, reader, answer);
