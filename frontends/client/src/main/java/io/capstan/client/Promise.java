@@ -87,23 +87,29 @@ public final class Promise<T> {
     }
 
     public void whenDone(Consumer<T> onValue, Consumer<RuntimeException> onFailure) {
-        whenDone(onValue, RuntimeException.class, onFailure);
+        if (isDone()) whenDone(onValue, RuntimeException.class, onFailure);
+        else addConsumer(() -> whenDone(onValue, onFailure));
     }
 
     /// A failure that is not `expected` is a defect, and is thrown.
     public <E extends RuntimeException> void whenDone(
             Consumer<T> onValue, Class<E> expected, Consumer<E> onFailure) {
         if (value != null) onValue.accept(value);
-        else if (failure == null) {
-            Runnable earlier = consumer;
-            consumer =
-                    () -> {
-                        if (earlier != null) earlier.run();
-                        whenDone(onValue, expected, onFailure);
-                    };
-        } else if (expected.isInstance(failure)) onFailure.accept(expected.cast(failure));
+        else if (failure == null) addConsumer(() -> whenDone(onValue, expected, onFailure));
+        else if (expected.isInstance(failure)) onFailure.accept(expected.cast(failure));
         else if (failure.getCause() instanceof VirtualMachineError error) throw error;
         else throw failure;
+    }
+
+    private void addConsumer(Runnable next) {
+        Runnable earlier = consumer;
+        consumer =
+                earlier == null
+                        ? next
+                        : () -> {
+                            earlier.run();
+                            next.run();
+                        };
     }
 
     public <U> Promise<U> then(Function<T, Promise<U>> next) {
