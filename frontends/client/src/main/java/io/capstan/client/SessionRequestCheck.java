@@ -6,6 +6,7 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestLimits;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,7 +23,7 @@ final class SessionRequestCheck {
         if (late.isPresent()) return late;
         long bytes = Requests.sizeBytes(request.ask());
         if (bytes > ClientCore.MAX_REQUEST_BYTES)
-            return refusal(
+            return Refusal.refused(
                     ErrorCode.VALUE_TOO_LARGE,
                     "a request of "
                             + bytes
@@ -35,7 +36,7 @@ final class SessionRequestCheck {
     private static Optional<Outcome.Refused> validateDeadline(Duration deadline) {
         if (deadline.compareTo(MIN_DEADLINE) >= 0
                 && deadline.compareTo(RequestLimits.MAX_LIFE) <= 0) return Optional.empty();
-        return refusal(
+        return Refusal.refused(
                 ErrorCode.MALFORMED,
                 "invalid deadline: "
                         + (deadline.isNegative() ? "negative" : Durations.format(deadline))
@@ -47,17 +48,13 @@ final class SessionRequestCheck {
 
     private static Optional<Outcome.Refused> validateLevels(ClientRequest request) {
         if (request.levels().size() > 1 && !(request.ask() instanceof Query))
-            return refusal(
+            return Refusal.refused(
                     ErrorCode.MALFORMED,
                     "a write has no consistency level and so no fallback; use one only for reads");
         return switch (LevelChoice.of(request.levels())) {
             case ParseResult.Value<LevelChoice> unused -> Optional.empty();
             case ParseResult.Invalid<LevelChoice>(String message) ->
-                    refusal(ErrorCode.MALFORMED, message);
+                    Refusal.refused(ErrorCode.MALFORMED, message);
         };
-    }
-
-    private static Optional<Outcome.Refused> refusal(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
     }
 }

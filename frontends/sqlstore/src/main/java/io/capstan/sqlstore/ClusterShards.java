@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -75,7 +74,7 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
                 return;
             } catch (CapstanException failure) {
                 if (hasBound(table, key)) return;
-                if (!failure.code().equals(Optional.of(ErrorCode.MEMBER_CHANGE_REFUSED))
+                if (!failure.is(ErrorCode.MEMBER_CHANGE_REFUSED)
                         || client.runtime().monotonicNanos() - untilNanos > 0) throw failure;
             }
             client.runtime().sleep(POLL_INTERVAL);

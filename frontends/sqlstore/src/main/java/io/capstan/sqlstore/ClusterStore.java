@@ -283,7 +283,7 @@ public final class ClusterStore implements KvDatabase {
             try {
                 return read.apply(table);
             } catch (CapstanException failure) {
-                if (!failure.code().equals(Optional.of(ErrorCode.HISTORY_LOST))) throw failure;
+                if (!failure.is(ErrorCode.HISTORY_LOST)) throw failure;
                 client.forgetLostWrites(table.entry());
                 throw new KvException(
                         KvException.Kind.UNAVAILABLE,

@@ -175,7 +175,7 @@ public final class Keyspaces {
             else client.createTable(table);
         } catch (CapstanException failure) {
             // After an unknown outcome, the lookup below decides.
-            if (!failure.isUnknown() && !has(failure, ErrorCode.TABLE_EXISTS)) throw failure;
+            if (!failure.isUnknown() && !failure.is(ErrorCode.TABLE_EXISTS)) throw failure;
         }
         Table table = client.table(name);
         forgetUnlessIn(client.tables());
@@ -232,7 +232,7 @@ public final class Keyspaces {
         try {
             client.dropTable(name);
         } catch (CapstanException failure) {
-            if (!has(failure, ErrorCode.UNKNOWN_TABLE)) throw failure;
+            if (!failure.is(ErrorCode.UNKNOWN_TABLE)) throw failure;
         } finally {
             forget();
         }
@@ -254,7 +254,7 @@ public final class Keyspaces {
     }
 
     KvException translate(CapstanException failure) {
-        if (has(failure, ErrorCode.UNKNOWN_TABLE)) forget();
+        if (failure.is(ErrorCode.UNKNOWN_TABLE)) forget();
         return StoreFailures.translate(failure);
     }
 
@@ -274,9 +274,5 @@ public final class Keyspaces {
 
     void requireThread() {
         if (client.runtime().isOnLoop()) throw Suspension.NEEDS_THREAD;
-    }
-
-    private static boolean has(CapstanException failure, ErrorCode code) {
-        return failure.code().equals(Optional.of(code));
     }
 }

@@ -90,7 +90,7 @@ public record SqlDirectoryTable(String name, TablePartitions partitions) {
                                             .toList())
                     .forEach(row -> rows.put(row.key(), row.value()));
         } catch (CapstanException failure) {
-            if (!failure.code().equals(Optional.of(ErrorCode.PERMISSION_DENIED))) throw failure;
+            if (!failure.is(ErrorCode.PERMISSION_DENIED)) throw failure;
         }
         return new StoredCatalog(main.name(), rows).catalog();
     }

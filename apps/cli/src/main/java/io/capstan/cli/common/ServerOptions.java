@@ -298,10 +298,10 @@ public final class ServerOptions {
     /// Without `--server`, the user may not have started a cluster yet.
     private String hint(CapstanException failed, String findOut) {
         if (failed.isUnknown() && !findOut.isEmpty()) return "; " + findOut;
-        boolean noTable = failed.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE));
+        boolean noTable = failed.is(ErrorCode.UNKNOWN_TABLE);
         if (noTable && !String.valueOf(failed.getMessage()).endsWith("?"))
             return "; `capstan table create NAME` makes one";
-        boolean alone = server.isEmpty() && failed.code().equals(Optional.of(ErrorCode.NO_ANSWER));
+        boolean alone = server.isEmpty() && failed.is(ErrorCode.NO_ANSWER);
         return alone ? START_HINT : "";
     }
 }

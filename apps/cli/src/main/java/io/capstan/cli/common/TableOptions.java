@@ -70,7 +70,7 @@ public final class TableOptions {
         try {
             return Optional.of(client.table(name, ReadOptions.at(Consistency.EVENTUAL)));
         } catch (CapstanException missing) {
-            if (!missing.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) throw missing;
+            if (!missing.is(ErrorCode.UNKNOWN_TABLE)) throw missing;
             return Optional.empty();
         }
     }

@@ -209,7 +209,7 @@ public final class FeedCommand implements Callable<Integer> {
                             table,
                             after.map(FeedCursor::parse).map(options::withCursor).orElse(options)));
         } catch (CapstanException e) {
-            if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) throw e;
+            if (!e.is(ErrorCode.UNKNOWN_TABLE)) throw e;
             throw CapstanException.refused(
                     ErrorCode.UNKNOWN_TABLE,
                     "there is no key-value table '"

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Optional;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -93,7 +92,7 @@ final class ResponseOptions {
             client.importSession(known);
             return true;
         } catch (CapstanException refused) {
-            if (!refused.code().equals(Optional.of(ErrorCode.MALFORMED))) throw refused;
+            if (!refused.is(ErrorCode.MALFORMED)) throw refused;
             failed(terminal, refused.getMessage() + "; to start a new session, delete " + file);
             return false;
         }

@@ -194,7 +194,7 @@ public final class NodeCommand implements Runnable {
             try {
                 return client.node(name).id();
             } catch (CapstanException e) {
-                boolean mayCome = e.code().equals(Optional.of(ErrorCode.UNKNOWN_NODE));
+                boolean mayCome = e.is(ErrorCode.UNKNOWN_NODE);
                 if (!mayCome || System.nanoTime() > until || Thread.interrupted()) throw e;
                 LockSupport.parkNanos(name, POLL_INTERVAL.toNanos());
             }

@@ -148,8 +148,7 @@ public final class TopCommand implements Callable<Integer> {
         try {
             return reader.cluster(mayReadKeys);
         } catch (CapstanException failed) {
-            if (!mayReadKeys || !failed.code().equals(Optional.of(ErrorCode.PERMISSION_DENIED)))
-                throw failed;
+            if (!mayReadKeys || !failed.is(ErrorCode.PERMISSION_DENIED)) throw failed;
             mayReadKeys = false;
             return reader.cluster(false);
         }

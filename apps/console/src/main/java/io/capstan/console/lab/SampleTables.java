@@ -13,7 +13,6 @@ import io.capstan.recording.scenario.SampleOptions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /// The sample tables of `capstan demo` and the fault lab: one replicated by Raft, and one that any
@@ -78,7 +77,7 @@ public final class SampleTables {
         } catch (CapstanException e) {
             // The table exists from an earlier start, or a retry found the result of its own first
             // attempt.
-            boolean there = e.isUnknown() || e.code().equals(Optional.of(ErrorCode.TABLE_EXISTS));
+            boolean there = e.isUnknown() || e.is(ErrorCode.TABLE_EXISTS);
             if (!there) throw e;
         }
     }

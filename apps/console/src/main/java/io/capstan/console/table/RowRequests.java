@@ -83,7 +83,7 @@ public final class RowRequests {
         try {
             return client.table(name, ReadOptions.at(Consistency.EVENTUAL));
         } catch (CapstanException failure) {
-            if (!failure.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) throw failure;
+            if (!failure.is(ErrorCode.UNKNOWN_TABLE)) throw failure;
             return client.table(name);
         }
     }

@@ -15,6 +15,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
 import io.capstan.node.catalog.Catalog;
@@ -152,9 +153,8 @@ public final class ClientAccess implements AccessControl {
     public Optional<Outcome.Refused> refusal(Request request, Catalog catalog) {
         List<Session> logins = sessions.get(request.origin());
         if (logins == null)
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.NOT_READY, "the request's connection has ended; retry"));
+            return Refusal.refused(
+                    ErrorCode.NOT_READY, "the request's connection has ended; retry");
         Session session = logins.getLast();
         Optional<Outcome.Refused> refusal = decide(session, request, catalog);
         if (refusal.isPresent()) {

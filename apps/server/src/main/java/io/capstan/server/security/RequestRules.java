@@ -29,6 +29,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
@@ -90,8 +91,7 @@ final class RequestRules {
             if (!permissions.include(Grant.EVERYTHING)) check();
             return Optional.empty();
         } catch (Denied denied) {
-            return Optional.of(
-                    new Outcome.Refused(denied.code, String.valueOf(denied.getMessage())));
+            return Refusal.refused(denied.code, String.valueOf(denied.getMessage()));
         }
     }
 

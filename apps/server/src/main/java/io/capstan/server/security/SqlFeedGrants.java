@@ -11,6 +11,7 @@ import io.capstan.core.access.Roles;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.sql.access.FeedRights;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -129,10 +130,9 @@ public final class SqlFeedGrants {
     }
 
     private static Optional<Outcome.Refused> unknownTable() {
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.NOT_READY,
-                        "this node does not know which SQL table has these rows; retry"));
+        return Refusal.refused(
+                ErrorCode.NOT_READY,
+                "this node does not know which SQL table has these rows; retry");
     }
 
     private static Optional<Outcome.Refused> denied(String why) {

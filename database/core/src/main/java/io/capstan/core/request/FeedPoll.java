@@ -48,15 +48,14 @@ public record FeedPoll(
                         && maxBytes >= 1
                         && maxBytes <= Query.MAX_BYTES;
         if (isWithinLimits) return Optional.empty();
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.MALFORMED,
-                        "a poll of a feed has at most "
-                                + MAX_SPANS
-                                + " spans, waits at most "
-                                + MAX_WAIT_MILLIS
-                                + " ms, and asks for 1 to "
-                                + Query.MAX_BYTES
-                                + " bytes; use watch() of the client"));
+        return Refusal.refused(
+                ErrorCode.MALFORMED,
+                "a poll of a feed has at most "
+                        + MAX_SPANS
+                        + " spans, waits at most "
+                        + MAX_WAIT_MILLIS
+                        + " ms, and asks for 1 to "
+                        + Query.MAX_BYTES
+                        + " bytes; use watch() of the client");
     }
 }

@@ -21,22 +21,20 @@ public record ProgramCall(int kind, KeyRange keys, Bytes arguments) {
     /// Why the call is refused whatever its table; empty if it is acceptable.
     Optional<Outcome.Refused> refusal(int waitMillis) {
         if (waitMillis > FeedPoll.MAX_WAIT_MILLIS)
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.MALFORMED,
-                            "a query waits at most "
-                                    + FeedPoll.MAX_WAIT_MILLIS
-                                    + " ms; repeat it to wait longer"));
+            return Refusal.refused(
+                    ErrorCode.MALFORMED,
+                    "a query waits at most "
+                            + FeedPoll.MAX_WAIT_MILLIS
+                            + " ms; repeat it to wait longer");
         if (Math.max(keys.from().length(), keys.until().length()) > RequestLimits.MAX_KEY_BYTES + 1
                 || arguments.length() > RequestLimits.MAX_REQUEST_BYTES)
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.VALUE_TOO_LARGE,
-                            "a call of a shard program has keys of at most "
-                                    + RequestLimits.MAX_KEY_BYTES
-                                    + " bytes and arguments of at most "
-                                    + RequestLimits.MAX_REQUEST_BYTES
-                                    + "; send less at once"));
+            return Refusal.refused(
+                    ErrorCode.VALUE_TOO_LARGE,
+                    "a call of a shard program has keys of at most "
+                            + RequestLimits.MAX_KEY_BYTES
+                            + " bytes and arguments of at most "
+                            + RequestLimits.MAX_REQUEST_BYTES
+                            + "; send less at once");
         return Optional.empty();
     }
 

@@ -8,6 +8,7 @@ import io.capstan.core.access.RoleNames;
 import io.capstan.core.access.Roles;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -151,12 +152,11 @@ public final class RoleEditor {
     }
 
     private static Optional<Outcome.Refused> unknown(String name) {
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.UNKNOWN_ROLE,
-                        "there is no user or role '"
-                                + name
-                                + "'; `capstan user list` shows the existing ones"));
+        return Refusal.refused(
+                ErrorCode.UNKNOWN_ROLE,
+                "there is no user or role '"
+                        + name
+                        + "'; `capstan user list` shows the existing ones");
     }
 
     private static Optional<Outcome.Refused> invalid(String why) {

@@ -26,6 +26,7 @@ import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.ShardDescriptorCodec;
@@ -133,20 +134,18 @@ public final class Catalog {
     public Optional<Outcome.Refused> versionRefusal(Feature feature, String what) {
         if (clusterVersion() >= feature.since()) return Optional.empty();
         if (version == 0 || wantedVersion() >= feature.since())
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.NOT_READY,
-                            "the cluster's version is not ready for " + what + " yet; retry"));
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.INCOMPATIBLE_VERSION,
-                        what
-                                + " needs cluster version "
-                                + feature.since()
-                                + ", and the cluster is at "
-                                + clusterVersion()
-                                + "; upgrade all nodes, then run: capstan cluster version"
-                                + " --raise"));
+            return Refusal.refused(
+                    ErrorCode.NOT_READY,
+                    "the cluster's version is not ready for " + what + " yet; retry");
+        return Refusal.refused(
+                ErrorCode.INCOMPATIBLE_VERSION,
+                what
+                        + " needs cluster version "
+                        + feature.since()
+                        + ", and the cluster is at "
+                        + clusterVersion()
+                        + "; upgrade all nodes, then run: capstan cluster version"
+                        + " --raise");
     }
 
     private int version(Bytes key) {

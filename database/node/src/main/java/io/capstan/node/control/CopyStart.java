@@ -19,6 +19,7 @@ import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.Protocols;
@@ -119,12 +120,9 @@ record CopyStart(
                 CopyableTables.refusal(table, Directory.in(catalog.rows(), table.id()).isPresent());
         if (ofTable.isPresent()) return ofTable;
         if (!catalog.hasAllShards(table.id()))
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.NO_LEADER,
-                            "this node does not know all shards of '"
-                                    + table.name()
-                                    + "'; try again soon"));
+            return Refusal.refused(
+                    ErrorCode.NO_LEADER,
+                    "this node does not know all shards of '" + table.name() + "'; try again soon");
         return busyReason(table)
                 .map(why -> new Outcome.Refused(ErrorCode.ALTER_REFUSED, why))
                 .or(() ->

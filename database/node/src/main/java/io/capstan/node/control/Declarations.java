@@ -16,6 +16,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.NodeStates;
@@ -38,22 +39,17 @@ record Declarations(Catalog catalog) {
         if (!options.containsKey(DeclaredReplicas.OPTION)) return Optional.empty();
         if (in(options).isPresent())
             return catalog.versionRefusal(Feature.DECLARED_REPLICAS, "declaring replicas");
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.IMPOSSIBLE_POLICY,
-                        DeclaredReplicas.OPTION
-                                + " must be a number, or counts such as eu:3,us:1"));
+        return Refusal.refused(
+                ErrorCode.IMPOSSIBLE_POLICY,
+                DeclaredReplicas.OPTION + " must be a number, or counts such as eu:3,us:1");
     }
 
     Optional<Outcome.Refused> refusal(AdminOperation.PlaceTable request) {
         if (in(request.options()).isEmpty() || request.options().size() == 1)
             return refusal(request.options());
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.IMPOSSIBLE_POLICY,
-                        "change "
-                                + DeclaredReplicas.OPTION
-                                + " and the placement one after the other"));
+        return Refusal.refused(
+                ErrorCode.IMPOSSIBLE_POLICY,
+                "change " + DeclaredReplicas.OPTION + " and the placement one after the other");
     }
 
     /// The placement of a new table.

@@ -5,6 +5,7 @@ import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.wire.RoleCodec;
 import io.capstan.node.catalog.Catalog;
 import java.util.List;
@@ -17,25 +18,21 @@ final class RateLimitCheck {
     static Optional<Outcome.Refused> refusal(Catalog catalog, RateLimit limit) {
         if (limit.perSecond() == 0) return Optional.empty();
         if (!limit.table().isEmpty() && catalog.table(limit.table()).isEmpty())
-            return refuse(
+            return Refusal.refused(
                     ErrorCode.UNKNOWN_TABLE,
                     "there is no table '"
                             + limit.table()
                             + "'; name one of capstan table list, or a SQL database as sql.NAME");
         if (!limit.user().isEmpty()
                 && RoleCodec.decodeAll(catalog.row(CatalogKeys.ROLES)).user(limit.user()).isEmpty())
-            return refuse(
+            return Refusal.refused(
                     ErrorCode.UNKNOWN_ROLE,
                     "there is no user '" + limit.user() + "'; see capstan user list");
         List<RateLimit> others = RateLimit.in(catalog.rows());
         if (others.size() >= RateLimit.MAX_LIMITS && others.stream().noneMatch(limit::hasSubjectOf))
-            return refuse(
+            return Refusal.refused(
                     ErrorCode.MALFORMED,
                     "the cluster has " + others.size() + " limits, and takes no more; remove some");
         return catalog.versionRefusal(Feature.OVERLOAD_PROTECTION, "a rate limit");
-    }
-
-    private static Optional<Outcome.Refused> refuse(ErrorCode code, String why) {
-        return Optional.of(new Outcome.Refused(code, why));
     }
 }

@@ -8,6 +8,7 @@ import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.MemberVersions;
 import io.capstan.node.catalog.SystemTableRequests;
@@ -41,13 +42,12 @@ record VersionRaise(int to, List<Condition> conditions) implements ClusterOperat
                                 + "; start it with a newer Capstan");
         }
         if (obstacles.isEmpty()) return Optional.empty();
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.INCOMPATIBLE_VERSION,
-                        "the cluster stays at version "
-                                + catalog.clusterVersion()
-                                + ": "
-                                + String.join("; ", obstacles)));
+        return Refusal.refused(
+                ErrorCode.INCOMPATIBLE_VERSION,
+                "the cluster stays at version "
+                        + catalog.clusterVersion()
+                        + ": "
+                        + String.join("; ", obstacles));
     }
 
     static VersionRaise of(Catalog catalog, int to) {

@@ -6,6 +6,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -52,15 +53,14 @@ final class FullDisks {
                         .toList();
         if (continuesWithout(full, policy, shard) || programs.freesSpace(command))
             return Optional.empty();
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.DISK_FULL,
-                        "the disks of "
-                                + full
-                                + " are full, and without them "
-                                + shard.shard()
-                                + " has no quorum; delete rows, drop tables or free space there,"
-                                + " then retry"));
+        return Refusal.refused(
+                ErrorCode.DISK_FULL,
+                "the disks of "
+                        + full
+                        + " are full, and without them "
+                        + shard.shard()
+                        + " has no quorum; delete rows, drop tables or free space there,"
+                        + " then retry");
     }
 
     /// Where majorities decide, learners count too, since they are about to vote.

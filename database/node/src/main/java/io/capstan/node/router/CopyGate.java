@@ -11,6 +11,7 @@ import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.TransactionCommand;
@@ -118,19 +119,17 @@ public record CopyGate(Catalog catalog) {
                     : Optional.empty();
         if (operation instanceof TransactionQuery.Read read
                 && copy.completeAt().isAfter(read.time().time()))
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.TRANSACTION_CONFLICT,
-                            "table '"
-                                    + copy.target().name()
-                                    + "' was replaced by a copy after the time of this read; run the transaction again"));
+            return Refusal.refused(
+                    ErrorCode.TRANSACTION_CONFLICT,
+                    "table '"
+                            + copy.target().name()
+                            + "' was replaced by a copy after the time of this read; run the transaction again");
         if (operation instanceof Query.Scan scan && isOfOtherOrder(copy, scan.after()))
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.MALFORMED,
-                            "the partitioning of table '"
-                                    + copy.target().name()
-                                    + "' has changed since this scan began; begin it again"));
+            return Refusal.refused(
+                    ErrorCode.MALFORMED,
+                    "the partitioning of table '"
+                            + copy.target().name()
+                            + "' has changed since this scan began; begin it again");
         return Optional.empty();
     }
 

@@ -9,6 +9,7 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -52,12 +53,11 @@ final class ReplicaSelector {
                                 + ", where "
                                 + node
                                 + " is; use a node in another region";
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.LEVEL_UNAVAILABLE,
-                        "local_majority counts the replicas in the region of the client's node, but "
-                                + why
-                                + ", or ask for majority"));
+        return Refusal.refused(
+                ErrorCode.LEVEL_UNAVAILABLE,
+                "local_majority counts the replicas in the region of the client's node, but "
+                        + why
+                        + ", or ask for majority");
     }
 
     private boolean isLocal(Request request, ShardDescriptor shard) {

@@ -22,6 +22,7 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.Member;
@@ -63,11 +64,10 @@ public final class RequestValidator {
                 && !changesHolds(request, command)
                 && !(GatewayAddresses.isChange(command)
                         && catalog.clusterVersion() >= Feature.GATEWAYS.since()))
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.SYSTEM_TABLE,
-                            "clients cannot write the system table; use commands such as capstan"
-                                    + " table create, or write to another table"));
+            return Refusal.refused(
+                    ErrorCode.SYSTEM_TABLE,
+                    "clients cannot write the system table; use commands such as capstan"
+                            + " table create, or write to another table");
         if (request.operation() instanceof Command command && hasExpiringPut(command)) {
             Optional<Outcome.Refused> tooEarly =
                     catalog.versionRefusal(Feature.ROW_EXPIRY, "a row's own expiry");
@@ -114,9 +114,8 @@ public final class RequestValidator {
     private static Optional<Outcome.Refused> pollRefusal(
             Request request, FeedPoll poll, Catalog catalog) {
         if (!request.shard().isNone())
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.MALFORMED, "a poll of a feed names no shard; leave it out"));
+            return Refusal.refused(
+                    ErrorCode.MALFORMED, "a poll of a feed names no shard; leave it out");
         return catalog.versionRefusal(Feature.FEEDS, "a feed")
                 .or(() ->
                         catalog.table(request.table())
@@ -144,14 +143,13 @@ public final class RequestValidator {
     public static Optional<Outcome.Refused> expiryRefusal(Request request, HybridTime now) {
         long ahead = request.tag().expiry().millis() - now.millis();
         if (ahead <= RequestLimits.MAX_LIFE.toMillis()) return Optional.empty();
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.MALFORMED,
-                        "the request expires in "
-                                + ahead
-                                + " ms, the limit is "
-                                + RequestLimits.MAX_LIFE.toMillis()
-                                + " ms; use a shorter deadline"));
+        return Refusal.refused(
+                ErrorCode.MALFORMED,
+                "the request expires in "
+                        + ahead
+                        + " ms, the limit is "
+                        + RequestLimits.MAX_LIFE.toMillis()
+                        + " ms; use a shorter deadline");
     }
 
     /// A replica on a removed node would never be created.
@@ -165,13 +163,12 @@ public final class RequestValidator {
                         case MemberChange.Remove _, MemberChange.RemoveLost _ -> NodeId.NONE;
                     };
             if (catalog.isRemoved(node))
-                return Optional.of(
-                        new Outcome.Refused(
-                                ErrorCode.UNKNOWN_NODE,
-                                "node "
-                                        + catalog.nameOf(node)
-                                        + " was removed from the cluster; add the replica on"
-                                        + " another node"));
+                return Refusal.refused(
+                        ErrorCode.UNKNOWN_NODE,
+                        "node "
+                                + catalog.nameOf(node)
+                                + " was removed from the cluster; add the replica on"
+                                + " another node");
         }
         return Optional.empty();
     }
@@ -183,16 +180,15 @@ public final class RequestValidator {
 
         if (request.replicaCount().equals(ReplicaCount.AS_TABLE)
                 || table.policy().has(Trait.REQUEST_QUORUMS)) return Optional.empty();
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.LEVEL_UNAVAILABLE,
-                        "table "
-                                + table.name()
-                                + (table.policy().describesProtocol()
-                                        ? " has replication=" + table.policy().replication()
-                                        : " always uses a majority")
-                                + ", and a request cannot choose the number"
-                                + " of replicas; omit it, or use a table with replication=quorum"));
+        return Refusal.refused(
+                ErrorCode.LEVEL_UNAVAILABLE,
+                "table "
+                        + table.name()
+                        + (table.policy().describesProtocol()
+                                ? " has replication=" + table.policy().replication()
+                                : " always uses a majority")
+                        + ", and a request cannot choose the number"
+                        + " of replicas; omit it, or use a table with replication=quorum");
     }
 
     /// A context only matters where a row can have several values. A client that sends one
@@ -208,14 +204,13 @@ public final class RequestValidator {
                                         || (FreeingPuts.isDeclared(m)
                                                 && table.policy().has(Trait.ONE_ORDER))))
             return Optional.empty();
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.CONTEXT_REFUSED,
-                        "table "
-                                + table.name()
-                                + " keeps one value per row, and a write replaces it whatever its"
-                                + " context; omit the context, or use a table with"
-                                + " conflict=siblings"));
+        return Refusal.refused(
+                ErrorCode.CONTEXT_REFUSED,
+                "table "
+                        + table.name()
+                        + " keeps one value per row, and a write replaces it whatever its"
+                        + " context; omit the context, or use a table with"
+                        + " conflict=siblings");
     }
 
     private static Optional<Outcome.Refused> levelRefusal(

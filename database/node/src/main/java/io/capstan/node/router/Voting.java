@@ -6,6 +6,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.Liveness;
@@ -59,14 +60,13 @@ final class Voting {
         dead.removeIf(node -> context.liveness(node) != Liveness.DEAD);
         if (dead.isEmpty() || catalog.serves(shard, node -> !dead.contains(node)))
             return Optional.empty();
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.NO_QUORUM,
-                        "shard "
-                                + shard.shard()
-                                + " needs more than two thirds of its replicas, and "
-                                + dead
-                                + " do not answer; restart them, then retry"));
+        return Refusal.refused(
+                ErrorCode.NO_QUORUM,
+                "shard "
+                        + shard.shard()
+                        + " needs more than two thirds of its replicas, and "
+                        + dead
+                        + " do not answer; restart them, then retry");
     }
 
     void ask(RoutedRequest each, ShardDescriptor shard) {

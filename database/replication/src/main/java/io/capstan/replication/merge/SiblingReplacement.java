@@ -5,6 +5,7 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.VectorClock;
@@ -154,15 +155,14 @@ public final class SiblingReplacement {
         boolean tooLarge = values > 1 && bytes > MAX_BYTES && bytes > hadBytes;
         if (tooMany || tooLarge) return checkSize(change.key(), had.size(), hadBytes);
         if (past.counts().size() > MAX_WRITERS && change instanceof Mutation.Put)
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.TOO_MANY_SIBLINGS,
-                            "row "
-                                    + change.key()
-                                    + " was written by more than "
-                                    + MAX_WRITERS
-                                    + " incarnations of replicas, and its context must name them"
-                                    + " all; write it under another key"));
+            return Refusal.refused(
+                    ErrorCode.TOO_MANY_SIBLINGS,
+                    "row "
+                            + change.key()
+                            + " was written by more than "
+                            + MAX_WRITERS
+                            + " incarnations of replicas, and its context must name them"
+                            + " all; write it under another key");
         if (values > 1) state.mark(SiblingMark.SIBLINGS_KEPT);
         maxValues = Math.max(maxValues, values);
         return Optional.empty();
@@ -170,21 +170,20 @@ public final class SiblingReplacement {
 
     private Optional<Outcome.Refused> checkSize(Bytes key, int values, int bytes) {
         state.mark(SiblingMark.SIBLINGS_FULL);
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.TOO_MANY_SIBLINGS,
-                        "row "
-                                + key
-                                + " has "
-                                + values
-                                + " concurrent values of "
-                                + bytes
-                                + " bytes, and at most "
-                                + MAX_VALUES
-                                + " of "
-                                + MAX_BYTES
-                                + " bytes are allowed; read it, merge them, and write with the"
-                                + " context of that read"));
+        return Refusal.refused(
+                ErrorCode.TOO_MANY_SIBLINGS,
+                "row "
+                        + key
+                        + " has "
+                        + values
+                        + " concurrent values of "
+                        + bytes
+                        + " bytes, and at most "
+                        + MAX_VALUES
+                        + " of "
+                        + MAX_BYTES
+                        + " bytes are allowed; read it, merge them, and write with the"
+                        + " context of that read");
     }
 
     private static boolean covers(VectorClock past, RowVersion version) {

@@ -8,6 +8,7 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -87,15 +88,13 @@ final class LocalReads {
 
     private Optional<Outcome.Refused> check(Request request) {
         if (request.level() instanceof Consistency.Linearizable)
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.LEVEL_UNAVAILABLE,
-                            "a multi_primary table has no linearizable reads; read with consistency=causal, or use a table with replication=raft"));
+            return Refusal.refused(
+                    ErrorCode.LEVEL_UNAVAILABLE,
+                    "a multi_primary table has no linearizable reads; read with consistency=causal, or use a table with replication=raft");
         if (pending() + answers.size() >= state.options.maxPendingReads())
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.OVERLOADED,
-                            pending() + " reads are waiting at " + state.node + "; retry later"));
+            return Refusal.refused(
+                    ErrorCode.OVERLOADED,
+                    pending() + " reads are waiting at " + state.node + "; retry later");
         return state.refusalOf(request.replicaCount());
     }
 

@@ -4,6 +4,7 @@ import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -77,10 +78,9 @@ final class LocalWrites {
 
     private static Optional<Outcome.Refused> checkConditions(Command.ConditionalWrite operation) {
         if (operation.conditions().isEmpty()) return Optional.empty();
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.LEVEL_UNAVAILABLE,
-                        "a conditional write needs a table with one order of all writes to a row; use one with replication=raft"));
+        return Refusal.refused(
+                ErrorCode.LEVEL_UNAVAILABLE,
+                "a conditional write needs a table with one order of all writes to a row; use one with replication=raft");
     }
 
     /// Whether the ticket was ours.
@@ -121,14 +121,13 @@ final class LocalWrites {
     private Optional<Outcome.Refused> checkToken(LatestWrites past) {
         long ahead = past.newest().millis() - state.now.hybrid().millis();
         if (ahead <= MAX_TOKEN_LEAD * state.options.maxClockErrorMillis()) return Optional.empty();
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.CLOCK_AHEAD,
-                        "the session token names a write "
-                                + ahead
-                                + " ms ahead of the clock of "
-                                + state.node
-                                + "; check the clocks, or start a new session"));
+        return Refusal.refused(
+                ErrorCode.CLOCK_AHEAD,
+                "the session token names a write "
+                        + ahead
+                        + " ms ahead of the clock of "
+                        + state.node
+                        + "; check the clocks, or start a new session");
     }
 
     /// Call it when more entries are durable.

@@ -4,6 +4,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Member;
 import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.log.RecoveredState;
@@ -62,13 +63,12 @@ final class PrimaryState extends ReplicaState<MultiPrimaryMessage> {
     Optional<Outcome.Refused> refusalOf(ReplicaCount count) {
         int replicas = descriptor.configuration().voters().size();
         if (count.isLocal() || count.number() > replicas)
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.LEVEL_UNAVAILABLE,
-                            "a request to this multi_primary table cannot ask for "
-                                    + count
-                                    + " replicas; ask for one, majority, all, or at most "
-                                    + replicas));
+            return Refusal.refused(
+                    ErrorCode.LEVEL_UNAVAILABLE,
+                    "a request to this multi_primary table cannot ask for "
+                            + count
+                            + " replicas; ask for one, majority, all, or at most "
+                            + replicas);
         if (areEnough(count, member -> !isDead(member))) return Optional.empty();
         return Optional.of(tooFewReplicas(count));
     }

@@ -3,6 +3,7 @@ package io.capstan.replication.multiprimary;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Member;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.Timer;
@@ -57,13 +58,12 @@ final class Reports {
         // A copy takes long. After this code, the router asks another replica without a pause.
         ErrorCode code = state.isCatchingUp() ? ErrorCode.LEVEL_UNPROVEN : ErrorCode.SHARD_MOVED;
         String why = state.isCatchingUp() ? " is still copying " : " is giving up its replica of ";
-        return Optional.of(
-                new Outcome.Refused(
-                        code,
-                        state.node
-                                + why
-                                + state.shard()
-                                + "; retry, the request will be routed to another node"));
+        return Refusal.refused(
+                code,
+                state.node
+                        + why
+                        + state.shard()
+                        + "; retry, the request will be routed to another node");
     }
 
     /// Only while [DeliveryLog#mayReport].

@@ -7,6 +7,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
@@ -134,13 +135,12 @@ public final class ProgramStateMachine {
     private Optional<Outcome.Refused> dividedRefusal(ProgramCall call, ShardProgram program) {
         if (program.runsOnFirstShard() || keysHere(call).equals(call.keys()))
             return Optional.empty();
-        return Optional.of(
-                new Outcome.Refused(
-                        ErrorCode.MALFORMED,
-                        "the keys "
-                                + call.keys()
-                                + " are in several shards, and a program runs in one;"
-                                + " use one partition of a table with partitioning=prefix"));
+        return Refusal.refused(
+                ErrorCode.MALFORMED,
+                "the keys "
+                        + call.keys()
+                        + " are in several shards, and a program runs in one;"
+                        + " use one partition of a table with partitioning=prefix");
     }
 
     private void requireUnreserved(Command access) {

@@ -13,7 +13,6 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -31,7 +30,7 @@ public record SavedSettings(Map<String, String> values) {
                     "settings and limits are not saved: that needs cluster version "
                             + Feature.SAVED_SETTINGS.since());
         } catch (CapstanException e) {
-            if (!e.code().equals(Optional.of(ErrorCode.PERMISSION_DENIED))) throw e;
+            if (!e.is(ErrorCode.PERMISSION_DENIED)) throw e;
             notices.accept("settings and limits are not saved: " + e.getMessage());
         }
         return new SavedSettings(Map.of());
@@ -91,7 +90,7 @@ public record SavedSettings(Map<String, String> values) {
             if (BlockingRequests.isTemporary(e)) throw e;
             return shown(name, value)
                     + " is not restored: "
-                    + (e.code().equals(Optional.of(ErrorCode.UNKNOWN_ROLE))
+                    + (e.is(ErrorCode.UNKNOWN_ROLE)
                             ? "--users restores it with its user"
                             : e.getMessage());
         }

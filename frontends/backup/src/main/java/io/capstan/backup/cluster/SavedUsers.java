@@ -34,7 +34,7 @@ public record SavedUsers(Roles roles) {
                     .filter(roles -> !roles.all().equals(Roles.INITIAL.all()))
                     .map(SavedUsers::new);
         } catch (CapstanException e) {
-            if (!e.code().equals(Optional.of(ErrorCode.PERMISSION_DENIED))) throw e;
+            if (!e.is(ErrorCode.PERMISSION_DENIED)) throw e;
             notices.accept("users and grants are not saved: that needs administer on *");
             return Optional.empty();
         }

@@ -147,7 +147,7 @@ public final class Snapshot {
                                         .stamp());
             } catch (CapstanException e) {
                 // A table that was just dropped or replaced makes the snapshot inconsistent.
-                if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE)))
+                if (!e.is(ErrorCode.UNKNOWN_TABLE))
                     throw BlockingRequests.isTemporary(e)
                             ? new UnreadableTableException(table, e)
                             : e;
@@ -257,12 +257,11 @@ public final class Snapshot {
                     start,
                     inconsistency.isPresent() ? ReadTime.atLeast(time) : ReadTime.exactly(time));
         } catch (CapstanException e) {
-            if (e.code().equals(Optional.of(ErrorCode.TRANSACTION_CONFLICT))) {
+            if (e.is(ErrorCode.TRANSACTION_CONFLICT)) {
                 requireSame(table, client.table(table.name()));
                 if (isTimeChosen) requireHistory(table);
             }
-            if (inconsistency.isPresent()
-                    || !e.code().equals(Optional.of(ErrorCode.LEVEL_UNAVAILABLE))) throw e;
+            if (inconsistency.isPresent() || !e.is(ErrorCode.LEVEL_UNAVAILABLE)) throw e;
             String why =
                     "table "
                             + table.name()

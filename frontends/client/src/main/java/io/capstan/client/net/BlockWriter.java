@@ -16,7 +16,6 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -189,8 +188,7 @@ public final class BlockWriter {
                 CapstanClient.await(result);
                 return;
             } catch (CapstanException failure) {
-                if (rows.size() > 1
-                        && failure.code().equals(Optional.of(ErrorCode.VALUE_TOO_LARGE))) {
+                if (rows.size() > 1 && failure.is(ErrorCode.VALUE_TOO_LARGE)) {
                     sendInHalves(rows);
                     return;
                 }

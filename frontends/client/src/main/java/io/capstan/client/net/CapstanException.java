@@ -48,6 +48,11 @@ public final class CapstanException extends RuntimeException {
         return refusal().flatMap(Refusal::retryAfter);
     }
 
+    @Internal
+    public boolean is(ErrorCode wanted) {
+        return code.equals(Optional.of(wanted));
+    }
+
     public boolean isUnknown() {
         return code.isEmpty();
     }

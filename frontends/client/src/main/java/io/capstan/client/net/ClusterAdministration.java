@@ -69,7 +69,7 @@ record ClusterAdministration(CapstanClient client) {
         try {
             return alterInPlace(table, options, progress);
         } catch (CapstanException refusal) {
-            if (!refusal.code().equals(Optional.of(ErrorCode.IMPOSSIBLE_POLICY))
+            if (!refusal.is(ErrorCode.IMPOSSIBLE_POLICY)
                     || !new FeatureCheck(client, Feature.TABLE_COPIES).isUnderstood())
                 throw refusal;
         }
@@ -131,8 +131,7 @@ record ClusterAdministration(CapstanClient client) {
             awaitEnd(change, progress);
             return client.table(name);
         } catch (CapstanException failure) {
-            if (failure.isUnknown() || failure.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE)))
-                throw failure;
+            if (failure.isUnknown() || failure.is(ErrorCode.UNKNOWN_TABLE)) throw failure;
             // A refusal would say that nothing has changed.
             throw notAwaited(String.valueOf(failure.getMessage()));
         }

@@ -6,7 +6,6 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import java.util.List;
-import java.util.Optional;
 
 /// Drops and renames for SQL and restores. They never reach a later table of the same name, however
 /// long they are delayed.
@@ -28,7 +27,7 @@ public record TablesById(CapstanClient client) {
                                     ? new AdminOperation.DropTableWithId(table.id(), table.name())
                                     : new AdminOperation.DropTable(table.name()));
         } catch (CapstanException failure) {
-            if (!failure.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) throw failure;
+            if (!failure.is(ErrorCode.UNKNOWN_TABLE)) throw failure;
         }
     }
 

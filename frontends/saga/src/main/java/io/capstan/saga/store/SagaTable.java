@@ -76,7 +76,7 @@ public final class SagaTable {
         try {
             return requests.apply(table);
         } catch (CapstanException failure) {
-            if (failure.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) known = null;
+            if (failure.is(ErrorCode.UNKNOWN_TABLE)) known = null;
             throw failure;
         }
     }

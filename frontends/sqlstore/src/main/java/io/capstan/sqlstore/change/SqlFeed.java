@@ -181,7 +181,7 @@ public final class SqlFeed implements AutoCloseable {
             if (KeyspaceNames.isValidDatabaseName(database))
                 return new CatalogFeed(client, database, start, OPEN_TIMEOUT);
         } catch (CapstanException e) {
-            if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) throw e;
+            if (!e.is(ErrorCode.UNKNOWN_TABLE)) throw e;
         }
         throw CapstanException.refused(
                 ErrorCode.UNKNOWN_TABLE, "there is no database '" + database + "'");

@@ -75,7 +75,7 @@ final class StorageFeed implements AutoCloseable {
             return done.join();
         } catch (CompletionException e) {
             if (!(e.getCause() instanceof CapstanException failure)) throw e;
-            if (!failure.code().equals(Optional.of(ErrorCode.FEED_ENDED))) throw failure;
+            if (!failure.is(ErrorCode.FEED_ENDED)) throw failure;
             throw SqlFeed.ended(
                     "the rows of "
                             + name

@@ -79,8 +79,7 @@ class KeyValues implements Application {
         try {
             new Directories(client).create(table, options);
         } catch (CapstanException error) {
-            if (client.nodes().size() == 1
-                    && error.code().equals(Optional.of(ErrorCode.NOT_ENOUGH_NODES)))
+            if (client.nodes().size() == 1 && error.is(ErrorCode.NOT_ENOUGH_NODES))
                 throw new Refusal(String.valueOf(error.getMessage()));
             throw error;
         }

@@ -14,7 +14,6 @@ import io.capstan.verify.plan.FaultKind;
 import io.capstan.verify.plan.RunSettings;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Runs a complete verification: starts the nodes, creates the table, runs the [FaultRun], and
@@ -78,7 +77,7 @@ public final class VerifyRun {
             client.createTable(name, policy);
         } catch (CapstanException e) {
             // A retry may find the table that the first attempt created.
-            boolean there = e.isUnknown() || e.code().equals(Optional.of(ErrorCode.TABLE_EXISTS));
+            boolean there = e.isUnknown() || e.is(ErrorCode.TABLE_EXISTS);
             if (!there) throw e;
         }
     }

@@ -5,6 +5,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.Optional;
 
 /// Which tables can be the source of a copy, whatever its policy is to be.
@@ -18,16 +19,11 @@ public final class CopyableTables {
     /// Why the table cannot be copied; empty if it can.
     public static Optional<Outcome.Refused> refusal(TableEntry table, boolean hasDirectory) {
         if (table.id().equals(TableId.SYSTEM))
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.SYSTEM_TABLE, "the system table cannot be altered"));
+            return Refusal.refused(ErrorCode.SYSTEM_TABLE, "the system table cannot be altered");
         if (table.name().startsWith(INTERNAL_PREFIX))
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.SYSTEM_TABLE,
-                            "table '"
-                                    + table.name()
-                                    + "' belongs to the cluster, and cannot be copied"));
+            return Refusal.refused(
+                    ErrorCode.SYSTEM_TABLE,
+                    "table '" + table.name() + "' belongs to the cluster, and cannot be copied");
         Optional<String> why =
                 hasDirectory
                         ? Optional.of("which would drop its directory")

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -110,7 +109,7 @@ final class KeyValueSteps {
         try {
             return client.table(name);
         } catch (CapstanException failure) {
-            if (!failure.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) throw failure;
+            if (!failure.is(ErrorCode.UNKNOWN_TABLE)) throw failure;
             throw StepFailure.denied("there is no table " + name);
         }
     }
