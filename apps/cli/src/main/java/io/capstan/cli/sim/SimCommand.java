@@ -68,7 +68,7 @@ public final class SimCommand implements Callable<Integer> {
             description = "Print one JSON object per seed, then a summary object.")
     private boolean json;
 
-    @Option(names = "--trace", description = "Print the events; for a single seed.")
+    @Option(names = "--trace", description = "Print the events; for a single seed, or a scenario.")
     private boolean trace;
 
     @Option(names = "--reconcile", description = "Run each seed twice, and compare every event.")
@@ -207,6 +207,7 @@ public final class SimCommand implements Callable<Integer> {
                 played.rewrite();
                 return ExitCode.OK;
             }
+            if (trace) out().println(played.scenario().actual());
             if (played.matchesTranscript()) {
                 out().println(file + ": matches its transcript");
                 return ExitCode.OK;

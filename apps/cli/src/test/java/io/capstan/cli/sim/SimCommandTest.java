@@ -73,6 +73,8 @@ class SimCommandTest {
         assertThat(run("sim", "--scenario", file.toString())).isEqualTo(ExitCode.FAILED);
         assertThat(run("sim", "--scenario", file.toString(), "--rewrite")).isEqualTo(ExitCode.OK);
         assertThat(run("sim", "--scenario", file.toString())).isEqualTo(ExitCode.OK);
+        assertThat(run("sim", "--trace", "--scenario=" + file)).isEqualTo(ExitCode.OK);
+        assertThat(out.toString()).contains(Files.readString(file));
     }
 
     @Test

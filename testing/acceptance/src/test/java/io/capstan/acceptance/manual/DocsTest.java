@@ -113,6 +113,14 @@ class DocsTest {
     }
 
     @Test
+    void theCommandsForSymptomsExist() throws IOException {
+        String page = Files.readString(ROOT.resolve("docs/operate/troubleshooting.md"));
+        assertThat(Pattern.compile("`(capstan [^`]+)`").matcher(page).results())
+                .isNotEmpty()
+                .allSatisfy(found -> exists("./" + found.group(1).replace(" ID", " 1")));
+    }
+
+    @Test
     void anUnknownCommandIsDetected() {
         assertThat(problem("./capstan hepl")).contains("hepl");
         assertThat(problem("./capstan mutants --colour")).contains("--colour");
