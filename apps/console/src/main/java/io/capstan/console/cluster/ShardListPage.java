@@ -12,16 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// One page of the shards of a table, with the state of each replica. Those in most danger are
 /// first.
 public record ShardListPage(int total, int pageSize, List<Shard> shards) {
     private static final int PAGE_SIZE = 12;
-
-    private static final Pattern HOLDS = Pattern.compile("holds=\\{([^}]*)}");
-    private static final Pattern WRITER_AND_COUNT = Pattern.compile("(r\\d+/\\d+)=(\\d+)");
 
     /// Pages are numbered from 0.
     public record Request(String table, long page) {}
@@ -63,10 +58,7 @@ public record ShardListPage(int total, int pageSize, List<Shard> shards) {
         List<Optional<Map<String, Object>>> statuses =
                 members.stream().map(node -> status(node, id)).toList();
         List<Long> missing =
-                missingMutations(
-                        statuses.stream()
-                                .map(status -> JsonFields.text(status.orElse(Map.of()), "detail"))
-                                .toList());
+                missingMutations(statuses.stream().map(its -> its.orElse(Map.of())).toList());
         List<Replica> replicas = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
             NodeEntry node = members.get(i).entry();
@@ -87,20 +79,21 @@ public record ShardListPage(int total, int pageSize, List<Shard> shards) {
     }
 
     /// For each quorum replica, how many mutations it lacks that another one holds. Its status says
-    /// how many it holds of each writer without a gap; those after a gap count as missing.
-    static List<Long> missingMutations(List<String> details) {
+    /// how many it holds of each writer without a gap; those after a gap count as missing. Nodes
+    /// before release 0.4 do not say it, and get 0.
+    static List<Long> missingMutations(List<Map<String, Object>> statuses) {
         Map<String, Long> mostByWriter = new TreeMap<>();
-        long[] held = new long[details.size()];
+        long[] held = new long[statuses.size()];
         for (int i = 0; i < held.length; i++) {
-            Matcher holds = HOLDS.matcher(details.get(i));
-            Matcher entry = WRITER_AND_COUNT.matcher(holds.find() ? holds.group(1) : "");
-            while (entry.find()) {
-                long count = Long.parseLong(entry.group(2));
-                held[i] += count;
-                mostByWriter.merge(entry.group(1), count, Math::max);
-            }
+            if (statuses.get(i).get("holds") instanceof Map<?, ?> holds)
+                for (var entry : holds.entrySet()) {
+                    long count = ((Number) entry.getValue()).longValue();
+                    held[i] += count;
+                    mostByWriter.merge(entry.getKey().toString(), count, Math::max);
+                }
+            else held[i] = Long.MAX_VALUE;
         }
         long all = mostByWriter.values().stream().mapToLong(Long::longValue).sum();
-        return Arrays.stream(held).mapToObj(count -> all - count).toList();
+        return Arrays.stream(held).mapToObj(count -> Math.max(0, all - count)).toList();
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
+import io.capstan.json.JsonFields;
+import io.capstan.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// What the console derives from the status of quorum replicas.
 class ShardListPageTest {
-    private static String holds(long ofFirst, long ofSecond) {
+    private static Map<String, Object> holds(long ofFirst, long ofSecond) {
         var counts =
                 new TreeMap<>(
                         Map.of(
@@ -20,14 +22,22 @@ class ShardListPageTest {
                                 ofFirst,
                                 new WriterIncarnation(new ReplicaId(2), 4),
                                 ofSecond));
-        return "holds=" + new VectorClock(counts) + " hints={r2=9} writes=0";
+        return JsonFields.fields(
+                new JsonObject()
+                        .put("holds", new JsonObject().putAll(new VectorClock(counts).counts()))
+                        .toString());
     }
 
     @Test
     void bothSidesOfAPartitionMissTheMutationsOfTheOther() {
         assertThat(
                         ShardListPage.missingMutations(
-                                List.of(holds(10, 2), holds(7, 7), holds(10, 7), "holds={}")))
-                .containsExactly(5L, 3L, 0L, 17L);
+                                List.of(
+                                        holds(10, 2),
+                                        holds(7, 7),
+                                        holds(10, 7),
+                                        holds(0, 0),
+                                        Map.of())))
+                .containsExactly(5L, 3L, 0L, 17L, 0L);
     }
 }

@@ -94,6 +94,7 @@ public final class StatusJson {
                 .put("last", status.last())
                 .put("leader", status.leader().toString())
                 .put("detail", status.detail())
+                .put("holds", new JsonObject().putAll(status.holds().counts()))
                 .put("failure", replica.failure())
                 .putEach("progress", status.peers(), StatusJson::progress);
     }

@@ -1,6 +1,7 @@
 package io.capstan.kernel.actor;
 
 import io.capstan.core.id.NodeId;
+import io.capstan.core.time.VectorClock;
 import java.util.List;
 
 /// The state of an actor for traces, the admin port and tests. Prints as one aligned line.
@@ -13,6 +14,7 @@ import java.util.List;
 /// - `detail`: more information, as `name=value` pairs or a progress list.
 /// - `peers`: at a leader, the known progress of each other member; otherwise empty.
 /// - `repair`: what a replica does to get rows that it may lack.
+/// - `holds`: without a leader, the mutations of each writer that it has without a gap.
 public record ActorStatus(
         ReplicaRole role,
         String label,
@@ -23,7 +25,8 @@ public record ActorStatus(
         NodeId leader,
         String detail,
         List<PeerProgress> peers,
-        Repair repair) {
+        Repair repair,
+        VectorClock holds) {
     public enum Repair {
         NONE,
         COMPARING,
@@ -47,7 +50,18 @@ public record ActorStatus(
             NodeId leader,
             String detail,
             List<PeerProgress> peers) {
-        this(role, role.letter(), term, commit, applied, last, leader, detail, peers, Repair.NONE);
+        this(
+                role,
+                role.letter(),
+                term,
+                commit,
+                applied,
+                last,
+                leader,
+                detail,
+                peers,
+                Repair.NONE,
+                VectorClock.EMPTY);
     }
 
     /// The status of a replica that is not a leader.
@@ -81,12 +95,17 @@ public record ActorStatus(
                 leader,
                 detail,
                 List.of(),
-                Repair.NONE);
+                Repair.NONE,
+                VectorClock.EMPTY);
     }
 
     public ActorStatus with(Repair now) {
+        return with(now, holds);
+    }
+
+    public ActorStatus with(Repair now, VectorClock held) {
         return new ActorStatus(
-                role, label, term, commit, applied, last, leader, detail, peers, now);
+                role, label, term, commit, applied, last, leader, detail, peers, now, held);
     }
 
     public boolean isLeader() {

@@ -354,7 +354,9 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
                         log.last(),
                         NodeId.NONE,
                         detail)
-                .with(isComparing ? ActorStatus.Repair.COMPARING : ActorStatus.Repair.NONE);
+                .with(
+                        isComparing ? ActorStatus.Repair.COMPARING : ActorStatus.Repair.NONE,
+                        log.held().dots().contiguous());
     }
 
     @Override

@@ -460,7 +460,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                 .with(
                         merkleSync.isPending()
                                 ? ActorStatus.Repair.COMPARING
-                                : ActorStatus.Repair.NONE);
+                                : ActorStatus.Repair.NONE,
+                        log.heldMutations().contiguous());
     }
 
     private String detail() {
