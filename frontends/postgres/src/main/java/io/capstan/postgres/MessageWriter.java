@@ -186,8 +186,7 @@ final class MessageWriter {
     }
 
     void errorResponse(String severity, SqlException error) {
-        String message = String.valueOf(error.getMessage());
-        beginReport('E', severity, error.code(), message);
+        beginReport('E', severity, error.code(), error.getMessage());
         field('D', error.detail());
         field('H', error.hint());
         if (error.position() != SqlException.NO_POSITION)
@@ -200,9 +199,7 @@ final class MessageWriter {
         field('c', error.column());
         field('d', error.dataType());
         field('n', error.constraint());
-        // By this routine's name, pgjdbc and asyncpg know that they should prepare a statement
-        // anew.
-        if (message.startsWith("cached plan must not")) field('R', "RevalidateCachedQuery");
+        field('R', error.routine());
         out.u8(0).end();
     }
 

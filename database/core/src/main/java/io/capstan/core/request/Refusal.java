@@ -22,7 +22,8 @@ public record Refusal(
                 ErrorCode.UNKNOWN_TABLE,
                 "table '([^']*)' was replaced by a copy with another policy"),
         VERSIONS_GONE(ErrorCode.LEVEL_UNAVAILABLE, "(\\S+) no longer has the versions"),
-        STALE_SNAPSHOT(ErrorCode.LEVEL_UNPROVEN, "the snapshot may lack an earlier commit"),
+        /// It never leaves the client, so it needs no words.
+        STALE_SNAPSHOT(null, ""),
 
         ALREADY_LEADER(ErrorCode.TRANSFER_REFUSED, "(\\S+) leads shard \\S+ already"),
         /// The code says all.

@@ -1,5 +1,6 @@
 package io.capstan.client.net;
 
+import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.core.Internal;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -12,18 +13,30 @@ import java.util.Optional;
 public final class CapstanException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final transient Optional<ErrorCode> code;
+    private final transient Optional<Refusal> refusal;
 
-    private CapstanException(String message, Optional<ErrorCode> code) {
+    private CapstanException(String message, Optional<Refusal> refusal) {
         super(message, null, true, false);
-        this.code = code;
+        this.refusal = refusal;
+    }
+
+    private CapstanException(Outcome.Refused refused, Refusal fields) {
+        this(refused.code() + ": " + refused.message(), Optional.of(fields));
+    }
+
+    @Internal
+    public static CapstanException ofStep(TransactionFailure failure) {
+        return failure.ownReason() != Refusal.Reason.NONE
+                        && failure.outcome() instanceof Outcome.Refused refused
+                ? new CapstanException(
+                        refused,
+                        new Refusal(refused.code(), failure.ownReason(), "", Optional.empty()))
+                : of(failure.outcome());
     }
 
     static CapstanException of(Outcome outcome) {
         return switch (outcome) {
-            case Outcome.Refused refused ->
-                    new CapstanException(
-                            refused.code() + ": " + refused.message(), Optional.of(refused.code()));
+            case Outcome.Refused refused -> new CapstanException(refused, Refusal.of(refused));
             case Outcome.Unknown unknown ->
                     new CapstanException("outcome unknown: " + unknown.reason(), Optional.empty());
             case Outcome.Redirected redirected ->
@@ -40,7 +53,7 @@ public final class CapstanException extends RuntimeException {
 
     /// The error code; empty if the outcome is unknown.
     public Optional<ErrorCode> code() {
-        return code;
+        return refusal.map(Refusal::code);
     }
 
     /// How long to wait before sending the request again, if a node has refused it for overload.
@@ -50,17 +63,16 @@ public final class CapstanException extends RuntimeException {
 
     @Internal
     public boolean is(ErrorCode wanted) {
-        return code.equals(Optional.of(wanted));
+        return code().equals(Optional.of(wanted));
     }
 
     public boolean isUnknown() {
-        return code.isEmpty();
+        return refusal.isEmpty();
     }
 
     /// Empty if the outcome is unknown.
     @Internal
     public Optional<Refusal> refusal() {
-        return code.map(
-                known -> Refusal.of(new Outcome.Refused(known, String.valueOf(getMessage()))));
+        return refusal;
     }
 }

@@ -60,7 +60,7 @@ final class EventLoopPort implements TransactionPort {
         try {
             step.run();
         } catch (TransactionFailure e) {
-            throw CapstanException.of(e.outcome());
+            throw CapstanException.ofStep(e);
         }
     }
 
@@ -68,20 +68,24 @@ final class EventLoopPort implements TransactionPort {
         try {
             return step.get();
         } catch (TransactionFailure e) {
-            throw CapstanException.of(e.outcome());
+            throw CapstanException.ofStep(e);
         }
     }
 
     synchronized <T> CompletionStage<T> start(Supplier<Promise<T>> step) {
         stepTrace = connection.callerTrace();
         CompletableFuture<T> future = connection.runtime().newFuture();
-        Promise.from(step)
-                .whenDone(
-                        future::complete,
-                        TransactionFailure.class,
-                        failure ->
-                                future.completeExceptionally(
-                                        CapstanException.of(failure.outcome())));
+        Promise<T> started = Promise.from(step);
+        started.whenDone(
+                future::complete,
+                why ->
+                        future.completeExceptionally(
+                                why instanceof TransactionFailure known
+                                        ? CapstanException.ofStep(known)
+                                        : why));
+        // A defect that shows at once, such as a full stack, is thrown without a wrapper.
+        if (future.isCompletedExceptionally())
+            started.whenDone(unused -> {}, TransactionFailure.class, unused -> {});
         return future;
     }
 }

@@ -155,7 +155,7 @@ public final class Transactions {
                     } catch (TransactionFailure e) {
                         // A copy has replaced the table.
                         if (e.isRetryable()) return afterAbort.apply(restOfDeadline(startNanos));
-                        throw CapstanException.of(e.outcome());
+                        throw CapstanException.ofStep(e);
                     }
                 });
     }

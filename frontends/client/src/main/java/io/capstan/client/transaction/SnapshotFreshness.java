@@ -11,7 +11,7 @@ public interface SnapshotFreshness {
         /// Not at all.
         NONE,
         /// Each read looks for later changes of its own rows. It can
-        /// [fail][TransactionFailure#STALE_SNAPSHOT].
+        /// [fail][TransactionFailure#staleSnapshot].
         CHECK_READS,
         /// The leaders of all tables are asked before the first read.
         ASK_LEADERS

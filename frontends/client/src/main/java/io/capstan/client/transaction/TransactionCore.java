@@ -119,7 +119,7 @@ public final class TransactionCore {
         if (requests.options.staleness().isZero()) reads.fresh.want(freshness);
     }
 
-    /// Whether a later read could [find the snapshot stale][TransactionFailure#STALE_SNAPSHOT].
+    /// Whether a later read could [find the snapshot stale][TransactionFailure#staleSnapshot].
     public boolean hasUnsettledSnapshot() {
         return reads.fresh.mayFail();
     }
@@ -412,7 +412,6 @@ public final class TransactionCore {
             Promise<Nothing> result = Promise.from(() -> sender.stage(buffer.of(entry), hidden));
             result.whenDone(
                     unused -> {},
-                    TransactionFailure.class,
                     failure ->
                             end(
                                     alreadyEnded(
@@ -543,10 +542,11 @@ public final class TransactionCore {
                                 busy = false;
                                 result.complete(value);
                             },
-                            TransactionFailure.class,
                             failure -> {
                                 busy = false;
-                                result.fail(failed(failure));
+                                if (failure instanceof TransactionFailure known) failed(known);
+                                else end(alreadyEnded("has ended with an internal error"));
+                                result.fail(failure);
                             });
             return result;
         });

@@ -266,10 +266,6 @@ final class TransactionOperations {
     private static ApiException canceled(List<Json.Obj> reasons) {
         List<String> codes =
                 reasons.stream().map(reason -> new Input(reason).text("Code")).toList();
-        return new ApiException(
-                        ErrorType.TRANSACTION_CANCELED,
-                        "Transaction cancelled, please refer cancellation reasons for specific reasons "
-                                + codes)
-                .with("CancellationReasons", Json.of(reasons));
+        return ApiException.canceled(codes).with("CancellationReasons", Json.of(reasons));
     }
 }

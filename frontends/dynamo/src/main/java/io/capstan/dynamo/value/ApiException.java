@@ -1,6 +1,7 @@
 package io.capstan.dynamo.value;
 
 import io.capstan.json.Json;
+import java.util.List;
 
 /// An error that the client is to see. Unless its type is [ErrorType#INTERNAL], the write that it
 /// answers had no effect.
@@ -10,6 +11,7 @@ public final class ApiException extends RuntimeException {
     private final ErrorType type;
     private final String text;
     private final transient Json.Obj details = new Json.Obj();
+    private boolean hasInvalidAction;
 
     public ApiException(ErrorType type, String text) {
         super(text, null, false, false);
@@ -47,7 +49,18 @@ public final class ApiException extends RuntimeException {
     public boolean mayDependOnDefinition() {
         return type == ErrorType.VALIDATION
                 || type == ErrorType.RESOURCE_NOT_FOUND
-                || (type == ErrorType.TRANSACTION_CANCELED && text.contains("ValidationError"));
+                || hasInvalidAction;
+    }
+
+    /// Cancels a transaction. `codes`: the reason for each of its actions.
+    public static ApiException canceled(List<String> codes) {
+        var error =
+                new ApiException(
+                        ErrorType.TRANSACTION_CANCELED,
+                        "Transaction cancelled, please refer cancellation reasons for specific reasons "
+                                + codes);
+        error.hasInvalidAction = codes.contains("ValidationError");
+        return error;
     }
 
     /// Further members of the error's body.

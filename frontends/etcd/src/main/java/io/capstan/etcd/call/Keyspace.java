@@ -302,7 +302,14 @@ public final class Keyspace {
                             if (level.equals(LINEARIZABLE)) leaderCheck.leaderHasAnswered();
                             return answerOf(done, asked);
                         })
-                .recover(RequestFailure.class, Keyspace::failed);
+                .recover(RequestFailure.class, Keyspace::failed)
+                .recover(RuntimeException.class, this::afterDefect);
+    }
+
+    /// Batches, watches and probes wait for an answer, so they get one.
+    private Promise<Answer> afterDefect(RuntimeException defect) {
+        node.loop().reportDefect(defect);
+        return Promise.of(Answer.failed(EtcdError.TIMEOUT.status()));
     }
 
     private Answer answerOf(Outcome.Done done, TableId asked) {
@@ -328,7 +335,7 @@ public final class Keyspace {
     public static Status statusOf(Outcome outcome) {
         if (!(outcome instanceof Outcome.Refused(ErrorCode code, String message)))
             return EtcdError.TIMEOUT.status();
-        if (outcome.equals(Cluster.NO_MEMORY)) return EtcdError.NO_MEMORY.status();
+        if (Cluster.lacksMemory(outcome)) return EtcdError.NO_MEMORY.status();
         Status unavailable = new Status(Status.UNAVAILABLE, "capstan: " + message);
         Status invalid = new Status(Status.INVALID_ARGUMENT, "capstan: " + message);
         return switch (code.category()) {

@@ -45,6 +45,12 @@ public interface Cluster {
     /// The deadline of the calls that take none.
     Duration DEADLINE = Duration.ofSeconds(10);
 
+    /// [#NO_MEMORY] never leaves its node, so it is known by its identity.
+    @SuppressWarnings("ReferenceEquality")
+    static boolean lacksMemory(Outcome outcome) {
+        return outcome == NO_MEMORY;
+    }
+
     /// Any request, also one for a shard program or with a number of replicas.
     Promise<Outcome.Done> submit(ClientRequest request);
 

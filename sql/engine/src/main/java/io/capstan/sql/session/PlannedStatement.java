@@ -240,9 +240,12 @@ final class PlannedStatement implements PreparedStatement {
                 && !(statement instanceof Command)
                 && !(plan instanceof RowPlan rows && rows.isOutdated())) return plan;
         Plan fresh = new StatementPlanner(session, parameterTypes).plan(statement);
+        // By the routine's name, pgjdbc and asyncpg know that they should prepare anew.
         if (columnsFixed && !resultShape(fresh).equals(resultShape(lastPlan())))
             throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type");
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cached plan must not change result type")
+                    .withRoutine("RevalidateCachedQuery");
         if (isShort && printingNeedsCatalog(fresh)) {
             context.deadline().requireThread();
             isShort = false;

@@ -30,6 +30,7 @@ public final class SqlException extends RuntimeException {
     private @Nullable String column;
     private @Nullable String constraint;
     private @Nullable String dataType;
+    private @Nullable String routine;
 
     public SqlException(SqlState state, String message) {
         this(state, message, null);
@@ -130,6 +131,16 @@ public final class SqlException extends RuntimeException {
 
     public @Nullable String dataType() {
         return dataType;
+    }
+
+    /// Names the function in PostgreSQL's source by which drivers recognize this error.
+    public SqlException withRoutine(String name) {
+        routine = name;
+        return this;
+    }
+
+    public @Nullable String routine() {
+        return routine;
     }
 
     public SqlException withConstraint(String name) {

@@ -67,7 +67,10 @@ class FrontEndErrorsTest {
 
     @Test
     void sqlGetsTheReasonAndTheRetryTime() {
-        assertThat(sql(TransactionFailure.STALE_SNAPSHOT).kind())
+        assertThat(
+                        StoreFailures.translate(
+                                        CapstanException.ofStep(TransactionFailure.staleSnapshot()))
+                                .kind())
                 .isEqualTo(KvException.Kind.STALE_SNAPSHOT);
         var busy = new Outcome.Refused(ErrorCode.OVERLOADED, "busy");
         assertThat(sql(Refusal.withRetryAfter(busy, 7)).retryAfter())
