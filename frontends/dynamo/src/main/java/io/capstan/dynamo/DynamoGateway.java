@@ -255,17 +255,14 @@ public final class DynamoGateway implements Gateway.OverHttp {
                 };
         Consumer<RuntimeException> fail =
                 defect -> respond(exchange, 500, errorOf(defect).body(), printed);
-        Runnable onLoop = () -> Promise.of(answer).map(JsonText::print).whenDone(send, fail);
-        if (bytesLeft(answer, LOOP_BYTES) >= 0) onLoop.run();
-        else
-            node.loop()
-                    .offload(
-                            () -> JsonText.print(answer),
-                            send,
-                            failure -> {
-                                if (failure instanceof NodeBusy) onLoop.run();
-                                else fail.accept(failure);
-                            });
+        Supplier<Promise<Bytes>> onLoop = () -> Promise.of(answer).map(JsonText::print);
+        Promise<Bytes> text =
+                bytesLeft(answer, LOOP_BYTES) >= 0
+                        ? onLoop.get()
+                        : node.loop()
+                                .offload(() -> JsonText.print(answer))
+                                .recover(NodeBusy.class, _ -> onLoop.get());
+        text.whenDone(send, fail);
     }
 
     /// About what is left of `bytes` after the text of this value. It stops once that is negative.

@@ -118,7 +118,7 @@ public final class NodeGateways implements NodeService {
         Users users =
                 security.isPresent()
                         ? new SecureUsers(kind, security.get(), local, host.id(), loop)
-                        : new InsecureUsers(loop);
+                        : new InsecureUsers();
         GatewayNode node = shared.node(kind, users, telemetry.metrics().gatewayRequests());
         port.start(
                 switch (kind) {

@@ -64,8 +64,8 @@ final class SecureClient implements RemoteClient {
             Runnable busy) {
         Peer peer = peer();
         port.loop()
-                .offload(
-                        () -> logins.byPassword(peer, name, password),
+                .offload(() -> logins.byPassword(peer, name, password))
+                .whenDone(
                         caller -> accepted.accept(proved(caller)),
                         failure -> {
                             if (failure instanceof NodeBusy) busy.run();

@@ -1,6 +1,7 @@
 package io.capstan.server.gateway;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.Promise;
 import io.capstan.client.Requester;
 import io.capstan.client.net.LocalNode;
 import io.capstan.client.net.security.Passwords;
@@ -31,7 +32,6 @@ import io.capstan.serving.node.SessionPool;
 import io.capstan.serving.session.User;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// The users of a secure node, for the gateway of one port.
 record SecureUsers(
@@ -72,8 +72,7 @@ record SecureUsers(
     }
 
     @Override
-    public void changeRoles(
-            User user, RemoteClient client, List<RoleChange> changes, Consumer<Outcome> then) {
+    public Promise<Outcome> changeRoles(User user, RemoteClient client, List<RoleChange> changes) {
         var sessions =
                 new SessionPool(
                         loop,
@@ -87,26 +86,19 @@ record SecureUsers(
                         new AdminOperation.ChangeRoles(changes),
                         TraceContext.NONE,
                         Cluster.DEADLINE);
-        sessions.submit(
-                request,
-                Requester.FOREGROUND,
-                outcome -> {
-                    sessions.close();
-                    then.accept(outcome);
-                });
+        Promise<Outcome> changed = new Promise<>();
+        sessions.submit(request, Requester.FOREGROUND, changed::complete);
+        return changed.always(sessions::close);
     }
 
     /// A password that cannot be used gets an invalid verifier, which the change then refuses.
     @Override
-    public void verifierOf(String password, Consumer<PasswordVerifier> then, Runnable busy) {
-        loop.offload(
-                () -> Passwords.verifier(password),
-                then,
-                failure -> {
-                    if (failure instanceof NodeBusy) busy.run();
-                    else
-                        then.accept(new PasswordVerifier(0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
-                });
+    public Promise<PasswordVerifier> verifierOf(String password) {
+        var invalid = new PasswordVerifier(0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY);
+        return loop.offload(() -> Passwords.verifier(password))
+                .recover(
+                        RuntimeException.class,
+                        why -> why instanceof NodeBusy ? Promise.failed(why) : Promise.of(invalid));
     }
 
     @Override

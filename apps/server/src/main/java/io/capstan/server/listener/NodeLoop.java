@@ -1,12 +1,12 @@
 package io.capstan.server.listener;
 
+import io.capstan.client.Promise;
 import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.serving.cluster.NodeBusy;
 import io.netty.channel.EventLoop;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.*;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// The host's event loop, as gateways see it.
@@ -73,24 +73,17 @@ public final class NodeLoop implements GatewayLoop, AutoCloseable {
     }
 
     @Override
-    public <T> void offload(Supplier<T> work, Consumer<T> then, Consumer<RuntimeException> failed) {
+    public <T> Promise<T> offload(Supplier<T> work) {
+        Promise<T> result = new Promise<>();
         try {
-            workers.execute(() -> execute(outcome(work, then, failed)));
+            workers.execute(() -> {
+                Promise<T> computed = Promise.of(work).map(Supplier::get);
+                execute(() -> computed.whenDone(result::complete, result::fail));
+            });
         } catch (RejectedExecutionException _) {
-            execute(() -> failed.accept(new NodeBusy()));
+            execute(() -> result.fail(new NodeBusy()));
         }
-    }
-
-    private static <T> Runnable outcome(
-            Supplier<T> work, Consumer<T> then, Consumer<RuntimeException> failed) {
-        try {
-            T result = work.get();
-            return () -> then.accept(result);
-        } catch (RuntimeException failure) {
-            return () -> failed.accept(failure);
-        } catch (StackOverflowError | OutOfMemoryError defect) {
-            return () -> failed.accept(new IllegalStateException(defect));
-        }
+        return result;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Status;
 import io.capstan.etcd.message.StatusException;
 import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.NodeBusy;
 import io.capstan.serving.session.User;
 import java.util.List;
 import java.util.Optional;
@@ -55,12 +56,11 @@ record ClusterAccounts(Users users) implements Accounts {
 
     @Override
     public Promise<Nothing> change(Call call, List<RoleChange> changes) {
-        Promise<Outcome> changed = new Promise<>();
-        users.changeRoles(call.user(), call.exchange().client(), changes, changed::complete);
-        return changed.map(outcome -> {
-            if (outcome instanceof Outcome.Done) return Nothing.NOTHING;
-            throw new RequestFailure(outcome);
-        });
+        return users.changeRoles(call.user(), call.exchange().client(), changes)
+                .map(outcome -> {
+                    if (outcome instanceof Outcome.Done) return Nothing.NOTHING;
+                    throw new RequestFailure(outcome);
+                });
     }
 
     @Override
@@ -70,9 +70,8 @@ record ClusterAccounts(Users users) implements Accounts {
 
     @Override
     public Promise<PasswordVerifier> verifierOf(String password) {
-        Promise<PasswordVerifier> result = new Promise<>();
-        users.verifierOf(password, result::complete, () -> result.fail(EtcdError.BUSY.exception()));
-        return result;
+        return users.verifierOf(password)
+                .recover(NodeBusy.class, _ -> Promise.failed(EtcdError.BUSY.exception()));
     }
 
     @Override

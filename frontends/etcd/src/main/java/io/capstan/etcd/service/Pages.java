@@ -1,5 +1,6 @@
 package io.capstan.etcd.service;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.keyspace.Answer;
@@ -9,7 +10,6 @@ import io.capstan.json.JsonText;
 import io.capstan.serving.http.Header;
 import io.capstan.serving.http.HttpExchange;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// The pages beside the API, which need no login: `/version`, `/health`, `/livez` and `/readyz`.
@@ -35,32 +35,9 @@ public record Pages(Keyspace keyspace, LongSupplier residentBytes) {
                                                                     ClusterService.VERSION)
                                                             .put("etcdcluster", "3.5.0"))));
             case "/health" ->
-                    get(
-                            exchange,
-                            () ->
-                                    check(
-                                            exchange,
-                                            isHealthy ->
-                                                    exchange.respond(
-                                                            isHealthy ? 200 : 503,
-                                                            JSON,
-                                                            JsonText.print(
-                                                                    new Json.Obj()
-                                                                            .put(
-                                                                                    "health",
-                                                                                    isHealthy
-                                                                                            .toString())))));
+                    get(exchange, () -> check(exchange).whenDone(is -> health(exchange, is)));
             case "/readyz" ->
-                    get(
-                            exchange,
-                            () ->
-                                    check(
-                                            exchange,
-                                            isHealthy ->
-                                                    text(
-                                                            exchange,
-                                                            isHealthy ? 200 : 503,
-                                                            isHealthy ? "ok" : "not ready")));
+                    get(exchange, () -> check(exchange).whenDone(is -> ready(exchange, is)));
             case "/metrics" -> get(exchange, () -> metrics(exchange));
             case "/livez" -> get(exchange, () -> text(exchange, 200, "ok"));
             default ->
@@ -96,24 +73,30 @@ public record Pages(Keyspace keyspace, LongSupplier residentBytes) {
                             + residentBytes.getAsLong());
     }
 
+    private static void health(HttpExchange exchange, boolean isHealthy) {
+        Json.Obj body = new Json.Obj().put("health", Boolean.toString(isHealthy));
+        exchange.respond(isHealthy ? 200 : 503, JSON, JsonText.print(body));
+    }
+
+    private static void ready(HttpExchange exchange, boolean isHealthy) {
+        text(exchange, isHealthy ? 200 : 503, isHealthy ? "ok" : "not ready");
+    }
+
     /// A probe does not create the table.
-    private void check(HttpExchange exchange, Consumer<Boolean> then) {
-        Consumer<Answer> judge =
-                answer ->
-                        then.accept(
-                                answer.isDone()
-                                        && answer.as(Answer.Summary.class).alarms().isEmpty());
-        if (!keyspace.exists()) then.accept(true);
-        else if (exchange.query().contains("serializable=true"))
-            keyspace.readNearby(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY)
-                    .whenDone(judge);
-        else
-            keyspace.checkLeader()
-                    .whenDone(hasLeader -> {
-                        if (hasLeader)
-                            keyspace.run(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY)
-                                    .whenDone(judge);
-                        else then.accept(false);
-                    });
+    private Promise<Boolean> check(HttpExchange exchange) {
+        if (!keyspace.exists()) return Promise.of(true);
+        var cluster = keyspace.node().cluster();
+        if (exchange.query().contains("serializable=true"))
+            return keyspace.readNearby(cluster, Step.SUMMARY, Bytes.EMPTY).map(Pages::isHealthy);
+        return keyspace.checkLeader()
+                .then(hasLeader ->
+                        hasLeader
+                                ? keyspace.run(cluster, Step.SUMMARY, Bytes.EMPTY)
+                                        .map(Pages::isHealthy)
+                                : Promise.of(false));
+    }
+
+    private static boolean isHealthy(Answer summary) {
+        return summary.isDone() && summary.as(Answer.Summary.class).alarms().isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.etcd.space;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.etcd.call.Keyspace;
@@ -9,7 +10,6 @@ import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.serving.GatewayNode;
 import java.time.Duration;
-import java.util.function.Consumer;
 
 /// What the gateway does to the keyspace without a client: it upgrades it once the cluster's
 /// version allows that, and compacts it. Several nodes may do so at once.
@@ -60,11 +60,9 @@ public final class Maintenance {
         if (isRunning || !keyspace.exists() || (!needsUpgrade() && limits.equals(SpaceLimits.NONE)))
             return;
         Retention ofThisTable = retention;
-        run(
-                Step.SUMMARY,
-                Bytes.EMPTY,
-                answer -> {
-                    if (ofThisTable.equals(retention))
+        run(Step.SUMMARY, Bytes.EMPTY)
+                .whenDone(answer -> {
+                    if (answer.isDone() && ofThisTable.equals(retention))
                         maintain(answer.revision(), answer.as(Answer.Summary.class));
                 });
     }
@@ -76,18 +74,15 @@ public final class Maintenance {
         // A restore may be filling a table that has no state yet.
         if (revision == 1) return;
         long due = retention.due(node.loop().monotonicNanos(), revision, summary.compacted());
-        if (needsUpgrade()) run(Step.UPGRADE, Bytes.EMPTY, _ -> {});
+        if (needsUpgrade()) run(Step.UPGRADE, Bytes.EMPTY).whenDone(_ -> {});
         else if (due > 0)
-            run(Step.COMPACT, Protobuf.encode(new Kv.CompactionRequest(due, false)), _ -> {});
+            run(Step.COMPACT, Protobuf.encode(new Kv.CompactionRequest(due, false)))
+                    .whenDone(_ -> {});
     }
 
     /// What fails is repeated at the next tick.
-    private void run(Step step, Bytes request, Consumer<Answer> then) {
+    private Promise<Answer> run(Step step, Bytes request) {
         isRunning = true;
-        keyspace.run(node.cluster(), step, request)
-                .whenDone(answer -> {
-                    isRunning = false;
-                    if (answer.isDone()) then.accept(answer);
-                });
+        return keyspace.run(node.cluster(), step, request).always(() -> isRunning = false);
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.serving.access;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
@@ -9,14 +10,12 @@ import io.capstan.core.access.Roles;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.wire.RoleCodec;
-import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.serving.session.User;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// The users of a node without security: anybody may do anything.
-public record InsecureUsers(GatewayLoop loop) implements Users {
+public record InsecureUsers() implements Users {
     @Override
     public boolean isSecure() {
         return false;
@@ -38,20 +37,17 @@ public record InsecureUsers(GatewayLoop loop) implements Users {
     }
 
     @Override
-    public void changeRoles(
-            User user, RemoteClient client, List<RoleChange> changes, Consumer<Outcome> then) {
-        loop.execute(() ->
-                then.accept(
-                        new Outcome.Refused(
-                                ErrorCode.PERMISSION_DENIED,
-                                "an insecure cluster has no users; start its nodes with --certs")));
+    public Promise<Outcome> changeRoles(User user, RemoteClient client, List<RoleChange> changes) {
+        return Promise.of(
+                new Outcome.Refused(
+                        ErrorCode.PERMISSION_DENIED,
+                        "an insecure cluster has no users; start its nodes with --certs"));
     }
 
     /// It could not be stored, so no password matches it.
     @Override
-    public void verifierOf(String password, Consumer<PasswordVerifier> then, Runnable busy) {
-        loop.execute(
-                () -> then.accept(new PasswordVerifier(0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY)));
+    public Promise<PasswordVerifier> verifierOf(String password) {
+        return Promise.of(new PasswordVerifier(0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
     }
 
     @Override

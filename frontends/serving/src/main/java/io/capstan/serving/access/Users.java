@@ -1,5 +1,6 @@
 package io.capstan.serving.access;
 
+import io.capstan.client.Promise;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.Permissions;
@@ -9,7 +10,6 @@ import io.capstan.core.request.Outcome;
 import io.capstan.serving.session.User;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// The cluster's users and their grants, as this node knows them.
 public interface Users {
@@ -29,11 +29,10 @@ public interface Users {
     Roles roles();
 
     /// Changes users and roles as `user`, who needs the right to. It is audited.
-    void changeRoles(
-            User user, RemoteClient client, List<RoleChange> changes, Consumer<Outcome> then);
+    Promise<Outcome> changeRoles(User user, RemoteClient client, List<RoleChange> changes);
 
-    /// What to store for a password. It is computed off the loop, unless the node is too `busy`.
-    void verifierOf(String password, Consumer<PasswordVerifier> then, Runnable busy);
+    /// What to store for a password. It is computed off the loop, or fails with `NodeBusy`.
+    Promise<PasswordVerifier> verifierOf(String password);
 
     /// The user and secret of an access key; empty if it is unknown or revoked.
     Optional<KeyOwner> accessKey(String id);

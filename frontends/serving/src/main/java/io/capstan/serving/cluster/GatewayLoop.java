@@ -3,7 +3,6 @@ package io.capstan.serving.cluster;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import java.time.Duration;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// The thread on which a gateway runs, with its clocks and random numbers.
@@ -21,16 +20,9 @@ public interface GatewayLoop {
     /// Runs the task after the delay. Running the result cancels it.
     Runnable schedule(Duration delay, Runnable task);
 
-    /// Computes on another thread, and gives the result to `then` on the loop. `work` must not
-    /// touch anything that the loop changes. If it throws, `failed` gets the exception. It gets
-    /// [NodeBusy] if too much work waits.
-    <T> void offload(Supplier<T> work, Consumer<T> then, Consumer<RuntimeException> failed);
-
-    default <T> Promise<T> offload(Supplier<T> work) {
-        Promise<T> result = new Promise<>();
-        offload(work, result::complete, result::fail);
-        return result;
-    }
+    /// Computes on another thread, and gives the result on the loop. `work` must not touch anything
+    /// that the loop changes. It fails with [NodeBusy] if too much work waits.
+    <T> Promise<T> offload(Supplier<T> work);
 
     default Promise<Nothing> pause(Duration time) {
         Promise<Nothing> over = new Promise<>();

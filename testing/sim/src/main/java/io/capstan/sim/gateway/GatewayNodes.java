@@ -99,9 +99,7 @@ public final class GatewayNodes {
         String address = "127.0.0." + node.place() + ":" + PORT;
         var instance =
                 new Instance(
-                        loop,
-                        host.node(kind, new InsecureUsers(loop), (_, _, _, _) -> {}),
-                        address);
+                        loop, host.node(kind, new InsecureUsers(), (_, _, _, _) -> {}), address);
         instances.put(node.place(), instance);
         SortedMap<GatewayKind, String> served = new TreeMap<>();
         served.put(kind, address);

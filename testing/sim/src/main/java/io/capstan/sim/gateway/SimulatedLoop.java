@@ -1,5 +1,6 @@
 package io.capstan.sim.gateway;
 
+import io.capstan.client.Promise;
 import io.capstan.core.random.Randomness;
 import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.sim.world.SimNode;
@@ -97,19 +98,10 @@ final class SimulatedLoop implements GatewayLoop {
     }
 
     @Override
-    public <T> void offload(Supplier<T> work, Consumer<T> then, Consumer<RuntimeException> failed) {
-        at(
-                monotonicNanos() + random.below(MAX_OFFLOAD_NANOS),
-                () -> {
-                    T result;
-                    try {
-                        result = work.get();
-                    } catch (RuntimeException failure) {
-                        failed.accept(failure);
-                        return;
-                    }
-                    then.accept(result);
-                });
+    public <T> Promise<T> offload(Supplier<T> work) {
+        Promise<Supplier<T>> due = new Promise<>();
+        at(monotonicNanos() + random.below(MAX_OFFLOAD_NANOS), () -> due.complete(work));
+        return due.map(Supplier::get);
     }
 
     @Override
