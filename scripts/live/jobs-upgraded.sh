@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Five nodes of release 0.3 are upgraded one by one while clients of all protocols write and jobs are in progress.
-# A paused copy holds up a drain, a removal and a healing. A dead node holds up an alteration and a CQL index. A DynamoDB
+# A copy is paused. A dead node holds up a drain, a removal, a healing, an alteration and a CQL index. A DynamoDB
 # index and SQL's cleanup begin just before the first node stops. Short jobs follow each other all the time.
 # Afterwards every job must end, and no acknowledged row may be missing.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
@@ -14,13 +14,12 @@ indexes=("$installed/bin/python" "$root/scripts/live/gateways/indexes.py" "$work
 
 ask() { "$capstan" "$@" --server "$servers" </dev/null; }
 list_jobs() { ask job list --all >"$work/jobs" && cat "$work/jobs"; }
-has_job() { list_jobs && grep -qE "^\S+ +$1 +$2 " "$work/jobs"; } # KIND STATE
+is_listed() { grep -qE "^\S+ +$1 +$2 " "$work/jobs"; } # KIND STATE
+has_job() { list_jobs && is_listed "$@"; }
 all_have_ended() { list_jobs && ! grep -qE '^\S+ +\S+ +(running|paused|cancelling|failing) ' "$work/jobs"; }
-job_of() { awk -v kind="$1" '$2 == kind { print $1 }' "$work/jobs"; }
 
 leave_garbage() {
-    quietly ask sql -c 'CREATE TABLE scrap AS SELECT generate_series(1, 5000) AS id'
-    quietly ask sql -c 'DROP TABLE scrap'
+    quietly ask sql -c 'CREATE TABLE scrap AS SELECT generate_series(1, 5000) AS id' -c 'DROP TABLE scrap'
 }
 
 # A command may fail while its node restarts.
@@ -44,13 +43,12 @@ upgrade() { # N
 
 capstan=$old
 begin_cluster
-quietly ask cluster set balancing=off splitting=off
+quietly ask cluster set balancing=off splitting=off node.replace_after=20s
 "${clients[@]}" create
 "${indexes[@]}" load
 quietly ask table create ranges --partitioning range --shards 1
 quietly ask table create tenants --partitioning directory --replicas 1
 quietly ask table create altered --shards 1
-for n in 4 5; do add_node "$n"; done
 quietly ask table create bulk --shards 8
 make_rows 50000 "$work/rows"
 quietly ask kv import "$work/rows" --table bulk --acked "$work/imported"
@@ -63,17 +61,17 @@ background+=" $!"
 until grep -q '^job ' "$work/copy" || ! kill -0 $! 2>/dev/null; do sleep 0.05; done
 copy=$(sed -n 's/^job \([0-9]*\):.*/\1/p' "$work/copy" | head -n 1)
 ask job pause "$copy"
-ask node drain n5 --no-wait
-ask node remove n4 --no-wait
-quietly ask cluster set node.replace_after=1s
+for n in 4 5; do add_node "$n"; done
+# No replica of this table moves while another one is down.
+quietly ask table create carts --replication quorum --conflict lww --read-quorum one --write-quorum all --shards 16
 ask table alter altered --replicas 1 >"$work/alter" 2>&1 &
 background+=" $!"
 until [ -s "$work/alter" ]; do sleep 0.02; done
 sleep 0.3
-pause_node 5
-within 90 "n5 is being healed" has_job heal running
 kill_node 5
-quietly ask cluster set node.replace_after=10m
+within 90 "n5 is being healed" has_job heal running
+ask node drain n5 --no-wait
+ask node remove n4 --no-wait
 short_jobs >"$work/short" 2>&1 &
 writers+=" $!" background+=" $!"
 leave_garbage
@@ -82,22 +80,20 @@ list_jobs
 
 for n in 1 2 3 4; do upgrade "$n"; done
 capstan=$new
-for kind in drain remove heal alter; do quietly has_job $kind running; done
+list_jobs
+for kind in drain remove heal alter; do is_listed $kind running || fail "the $kind job has ended too early"; done
 start_node 5
 within 60 "the cluster's version is raised" ask upgrade finish
 leave_garbage
-ask job pause "$(job_of remove)"
-quietly has_job remove paused
-ask job resume "$(job_of remove)"
 ask job resume "$copy"
 : >"$work/enough"
 # shellcheck disable=SC2086
 wait $writers
-within 120 "SQL's cleanup has run as a job" has_job cleanup done
+within 120 "SQL's cleanup has run as a job" has_job cleanup 'done .* SQL'
 within 240 "all jobs have ended" all_have_ended
 cat "$work/jobs"
 for kind in move leader split merge directory copy drain remove index; do
-    grep -qE "^\S+ +$kind +done " "$work/jobs" || fail "no $kind job is done: $(tail "$work/short")"
+    is_listed $kind done || fail "no $kind job is done: $(tail "$work/short")"
 done
 within 60 "every acknowledged row is there" "${clients[@]}" check 1 "$work/acknowledged"
 within 60 "the new indexes are complete" "${indexes[@]}" check
