@@ -60,18 +60,20 @@ public record JobView(
                 Optional.of(job));
     }
 
+    static Job.State stateOf(JobEntry job) {
+        return switch (job.state()) {
+            case RUNNING -> Job.State.RUNNING;
+            case DONE -> Job.State.DONE;
+            case FAILED -> Job.State.FAILED;
+        };
+    }
+
     private static JobView of(JobEntry job, boolean isPaused, RemovalFormatter removals) {
-        Job.State state =
-                switch (job.state()) {
-                    case RUNNING -> isPaused ? Job.State.PAUSED : Job.State.RUNNING;
-                    case DONE -> Job.State.DONE;
-                    case FAILED -> Job.State.FAILED;
-                };
         return new JobView(
                 Long.toString(job.id()),
                 job.work().target().isPresent() ? "replace" : "remove",
                 removals.description(job),
-                state,
+                isPaused && job.isRunning() ? Job.State.PAUSED : stateOf(job),
                 job.isRunning() ? removals.remainingShards(job) + " left" : "",
                 job.detail(),
                 Optional.empty());

@@ -3,6 +3,7 @@ package io.capstan.cli.node;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
+import io.capstan.cli.job.JobWaiter;
 import io.capstan.cli.job.RemovalFormatter;
 import io.capstan.cli.job.WaitOptions;
 import io.capstan.cli.status.LocalityColumn;
@@ -217,9 +218,9 @@ public final class NodeCommand implements Runnable {
                                     + SqlTableNames.renamed(client, alone).stream()
                                             .map(TableEntry::name)
                                             .collect(Collectors.joining(", ")));
-        JobWatcher watch = new JobWatcher(client, terminal, waiting.json());
+        JobWaiter watch = new JobWaiter(client, terminal, waiting.json());
         if (waiting.waits()) return watch.awaitEnd(begun);
-        watch.printOnce(begun);
+        watch.print(begun);
         return ExitCode.OK;
     }
 }
