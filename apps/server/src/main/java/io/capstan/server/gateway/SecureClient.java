@@ -1,15 +1,14 @@
 package io.capstan.server.gateway;
 
+import io.capstan.client.Promise;
 import io.capstan.server.listener.SocketConnection;
 import io.capstan.server.port.network.ConnectionRefused;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.Logins;
 import io.capstan.server.security.Peer;
 import io.capstan.serving.access.RemoteClient;
-import io.capstan.serving.cluster.NodeBusy;
 import io.capstan.serving.session.User;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// A client of a secure node. Its connection counts as a session once it has proved to be a user;
 /// until then it gives way to newer connections.
@@ -56,21 +55,9 @@ final class SecureClient implements RemoteClient {
     }
 
     @Override
-    public void logIn(
-            String name,
-            String password,
-            Consumer<User> accepted,
-            Consumer<String> refused,
-            Runnable busy) {
+    public Promise<User> logIn(String name, String password) {
         Peer peer = peer();
-        port.loop()
-                .offload(() -> logins.byPassword(peer, name, password))
-                .whenDone(
-                        caller -> accepted.accept(proved(caller)),
-                        failure -> {
-                            if (failure instanceof NodeBusy) busy.run();
-                            else refused.accept(String.valueOf(failure.getMessage()));
-                        });
+        return port.loop().offload(() -> logins.byPassword(peer, name, password)).map(this::proved);
     }
 
     private User proved(Caller caller) {

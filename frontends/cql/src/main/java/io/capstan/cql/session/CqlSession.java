@@ -12,6 +12,7 @@ import io.capstan.cql.store.RowStore;
 import io.capstan.cql.system.SystemRows;
 import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.NodeBusy;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.ConnectionEnded;
 import io.capstan.serving.session.GatewaySession;
@@ -239,31 +240,25 @@ final class CqlSession implements GatewaySession {
                     ErrorKind.BAD_CREDENTIALS,
                     "Credential format error: expected a user name and a password");
         phase = Phase.CHECKING_PASSWORD;
-        client.logIn(
-                parts[1],
-                parts[2],
-                accepted -> {
-                    user = accepted;
-                    checked(Phase.READY);
-                    request.send(Frame.AUTH_SUCCESS, out -> out.value(null));
-                },
-                reason -> {
-                    checked(Phase.CHALLENGED);
-                    request.fail(
-                            new CqlException(
-                                    ErrorKind.BAD_CREDENTIALS,
-                                    "Provided username "
-                                            + parts[1]
-                                            + " and/or password are incorrect: "
-                                            + reason));
-                },
-                () -> {
-                    checked(Phase.CHALLENGED);
-                    request.fail(
-                            new CqlException(
-                                    ErrorKind.OVERLOADED,
-                                    "too many logins are waiting; retry later"));
-                });
+        client.logIn(parts[1], parts[2])
+                .whenDone(
+                        accepted -> {
+                            user = accepted;
+                            checked(Phase.READY);
+                            request.send(Frame.AUTH_SUCCESS, out -> out.value(null));
+                        },
+                        why -> {
+                            checked(Phase.CHALLENGED);
+                            request.fail(loginError(parts[1], why));
+                        });
+    }
+
+    private static CqlException loginError(String name, RuntimeException why) {
+        if (why instanceof NodeBusy)
+            return new CqlException(
+                    ErrorKind.OVERLOADED, "too many logins are waiting; retry later");
+        String message = "Provided username " + name + " and/or password are incorrect: ";
+        return new CqlException(ErrorKind.BAD_CREDENTIALS, message + why.getMessage());
     }
 
     private void checked(Phase next) {

@@ -76,15 +76,11 @@ record ClusterAccounts(Users users) implements Accounts {
 
     @Override
     public Promise<Nothing> logIn(Call call, String name, String password) {
-        Promise<Nothing> result = new Promise<>();
-        call.exchange()
-                .client()
-                .logIn(
-                        name,
-                        password,
-                        _ -> result.complete(Nothing.NOTHING),
-                        _ -> result.fail(EtcdError.AUTH_FAILED.exception()),
-                        () -> result.fail(EtcdError.BUSY.exception()));
-        return result;
+        Promise<User> user = call.exchange().client().logIn(name, password);
+        return user.map(_ -> Nothing.NOTHING).recover(RuntimeException.class, this::refuseLogin);
+    }
+
+    private Promise<Nothing> refuseLogin(RuntimeException why) {
+        throw (why instanceof NodeBusy ? EtcdError.BUSY : EtcdError.AUTH_FAILED).exception();
     }
 }

@@ -127,13 +127,10 @@ record ClusterService(Keyspace keyspace, Access access) {
                                     errors,
                                     bytes));
                 });
+        var cluster = keyspace.node().cluster(call.user());
         keyspace.checkLeader()
-                .whenDone(_ ->
-                        keyspace.readNearby(
-                                        keyspace.node().cluster(call.user()),
-                                        Step.SUMMARY,
-                                        Bytes.EMPTY)
-                                .whenDone(reply));
+                .then(_ -> keyspace.readNearby(cluster, Step.SUMMARY, Bytes.EMPTY))
+                .whenDone(reply, call::fail);
     }
 
     void alarm(Call call, Cluster.AlarmRequest request, Bytes encoded) {

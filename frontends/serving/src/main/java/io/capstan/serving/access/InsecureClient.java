@@ -1,9 +1,9 @@
 package io.capstan.serving.access;
 
+import io.capstan.client.Promise;
 import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.serving.session.User;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// A client of a node without security, which believes every name.
 public record InsecureClient(GatewayLoop loop, String address, String localAddress)
@@ -14,12 +14,9 @@ public record InsecureClient(GatewayLoop loop, String address, String localAddre
     }
 
     @Override
-    public void logIn(
-            String name,
-            String password,
-            Consumer<User> accepted,
-            Consumer<String> refused,
-            Runnable busy) {
-        loop.execute(() -> accepted.accept(new User(name)));
+    public Promise<User> logIn(String name, String password) {
+        Promise<User> accepted = new Promise<>();
+        loop.execute(() -> accepted.complete(new User(name)));
+        return accepted;
     }
 }
