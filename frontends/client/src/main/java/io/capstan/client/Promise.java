@@ -101,6 +101,19 @@ public final class Promise<T> {
         else throw failure;
     }
 
+    /// For a consumer that works towards this promise: what it throws fails the promise, if that is
+    /// still open.
+    public <I> Consumer<I> guard(Consumer<I> step) {
+        return input -> {
+            try {
+                step.accept(input);
+            } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+                if (isDone()) throw e;
+                fail(asFailure(e));
+            }
+        };
+    }
+
     private void addConsumer(Runnable next) {
         Runnable earlier = consumer;
         consumer =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class PromiseTest {
@@ -45,5 +46,20 @@ class PromiseTest {
         int[] rounds = {0};
         Promise.until(() -> Promise.of(++rounds[0] == 200_000)).whenDone(seen::add);
         assertThat(seen).hasSize(1);
+    }
+
+    @Test
+    void aGuardedStepFailsAnOpenPromiseAndHidesNothingAfterwards() {
+        var defect = new IllegalStateException("a defect");
+        Promise<String> whole = new Promise<>();
+        Consumer<String> step =
+                whole.guard(unused -> {
+                    throw defect;
+                });
+
+        step.accept("first page");
+
+        assertThatThrownBy(() -> whole.whenDone(unused -> {})).isSameAs(defect);
+        assertThatThrownBy(() -> step.accept("second page")).isSameAs(defect);
     }
 }

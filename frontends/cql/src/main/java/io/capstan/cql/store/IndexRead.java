@@ -111,7 +111,8 @@ final class IndexRead {
         if (rows.isStopped() || slices.isEmpty()) done.complete(Nothing.NOTHING);
         else
             requests.table(query.index().name())
-                    .whenDone(index -> fetchEntries(index, slices.remove()), done::fail);
+                    .whenDone(
+                            done.guard(index -> fetchEntries(index, slices.remove())), done::fail);
     }
 
     private void fetchEntries(TableEntry index, Slice slice) {
@@ -121,7 +122,7 @@ final class IndexRead {
                         new Query.Slice(termHead, slice.from(), slice.until(), limit, false),
                         level)
                 .whenDone(
-                        page -> {
+                        done.guard(page -> {
                             if (!page.continuation().isEmpty()) {
                                 Slice rest =
                                         new Slice(
@@ -139,8 +140,8 @@ final class IndexRead {
                                     candidates.add(candidate);
                             }
                             requests.table(query.table().name())
-                                    .whenDone(this::fetchRows, done::fail);
-                        },
+                                    .whenDone(done.guard(this::fetchRows), done::fail);
+                        }),
                         done::fail);
     }
 
@@ -154,7 +155,7 @@ final class IndexRead {
                                         CellKeys.isHead(each.key)
                                                 ? List.of(each.key)
                                                 : List.of(CellKeys.headOf(each.key), each.key)))
-                .whenDone(_ -> advance(), done::fail);
+                .whenDone(done.guard(_ -> advance()), done::fail);
     }
 
     private Promise<Nothing> fetch(TableEntry table, Candidate candidate, List<Bytes> wanted) {
@@ -214,7 +215,7 @@ final class IndexRead {
                         limit,
                         rows)
                 .start()
-                .whenDone(_ -> advance(), done::fail);
+                .whenDone(done.guard(_ -> advance()), done::fail);
     }
 
     private void noteOutdated(Candidate candidate, Cells cells) {

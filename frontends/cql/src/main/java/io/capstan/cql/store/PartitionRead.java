@@ -55,7 +55,7 @@ final class PartitionRead {
                 || query.partitionKey().length() + CellKeys.HEADER_BYTES
                         > RequestLimits.MAX_KEY_BYTES) return Promise.done();
         if (after != null) rows.resume(head);
-        requests.table(query.table().name()).whenDone(this::fetch, done::fail);
+        requests.table(query.table().name()).whenDone(done.guard(this::fetch), done::fail);
         return done;
     }
 
@@ -104,7 +104,7 @@ final class PartitionRead {
     private void fetchRows(TableEntry table, List<Bytes> keys) {
         requests.read(table, head, new Query.Get(keys), level)
                 .whenDone(
-                        page -> {
+                        done.guard(page -> {
                             page.rows().forEach(rows::add);
                             if (page.continuation().isEmpty() || !rows.wantsRows()) advance(table);
                             else
@@ -112,7 +112,7 @@ final class PartitionRead {
                                         table,
                                         keys.subList(
                                                 keys.indexOf(page.continuation()), keys.size()));
-                        },
+                        }),
                         done::fail);
     }
 
@@ -123,7 +123,7 @@ final class PartitionRead {
                         new Query.Slice(head, slice.from(), slice.until(), limit, query.reversed()),
                         level)
                 .whenDone(
-                        page -> {
+                        done.guard(page -> {
                             page.rows().forEach(rows::add);
                             if (!page.continuation().isEmpty()) {
                                 Slice rest =
@@ -132,7 +132,7 @@ final class PartitionRead {
                                 limit = larger(limit);
                             }
                             advance(table);
-                        },
+                        }),
                         done::fail);
     }
 

@@ -182,7 +182,7 @@ record RowWriter(TableRequests requests) {
                 RowWrite write = unsent.next();
                 inFlight++;
                 StoreFailure.outcomeOf(send(write, level, step))
-                        .whenDone(outcome -> ended(write, outcome), done::fail);
+                        .whenDone(done.guard(outcome -> ended(write, outcome)), done::fail);
             }
             if (--inFlight > 0) return done;
             if (failure == null) done.complete(Nothing.NOTHING);

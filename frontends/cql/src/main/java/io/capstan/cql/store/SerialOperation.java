@@ -82,7 +82,7 @@ final class SerialOperation {
 
         if (requests.isPast(deadlineNanos)) giveUp();
         else if (followsAtOnce && !queue.completed.equals(Register.NONE)) readRows(queue.completed);
-        else readRegister().whenDone(this::completePending, this::fail);
+        else readRegister().whenDone(done.guard(this::completePending), this::fail);
     }
 
     private Promise<Register> readRegister() {
@@ -99,10 +99,10 @@ final class SerialOperation {
         new RowWriter(requests)
                 .complete(register.pending(), Level.QUORUM)
                 .whenDone(
-                        _ -> {
+                        done.guard(_ -> {
                             queue.completed = register;
                             readRows(register);
-                        },
+                        }),
                         this::fail);
     }
 
@@ -124,10 +124,10 @@ final class SerialOperation {
         new PartitionRead(requests, query, Level.QUORUM, maxRows, assembler)
                 .start()
                 .whenDone(
-                        _ -> {
+                        done.guard(_ -> {
                             if (tooMuch != null) failWith(tooMuch);
                             else decide(register, statics[0], rows, assembler.newestTimestamp());
-                        },
+                        }),
                         this::fail);
     }
 
@@ -158,11 +158,11 @@ final class SerialOperation {
     private void confirm(Register register) {
         readRegister()
                 .whenDone(
-                        now -> {
+                        done.guard(now -> {
                             if (now.timestamp() == register.timestamp())
                                 done.complete(Nothing.NOTHING);
                             else beginAnew(now);
-                        },
+                        }),
                         this::fail);
     }
 
@@ -178,7 +178,7 @@ final class SerialOperation {
         else
             new RowWriter(requests)
                     .askForRoom(write.writes(), Level.QUORUM)
-                    .whenDone(_ -> replace(register, write, value), this::fail);
+                    .whenDone(done.guard(_ -> replace(register, write, value)), this::fail);
     }
 
     private void replace(Register register, RowWrite.Stored write, Bytes value) {
@@ -190,7 +190,7 @@ final class SerialOperation {
                             register.replaceBy(key, value, Expiry.NONE),
                             levels.serial,
                             StoreOutcome.Step.CAS)
-                    .whenDone(answer -> proposed(register, write, answer), this::fail);
+                    .whenDone(done.guard(answer -> proposed(register, write, answer)), this::fail);
     }
 
     private void proposed(Register before, RowWrite.Stored write, Outcome.Done answer) {
@@ -220,10 +220,10 @@ final class SerialOperation {
                                 RowWriter.uncertain(
                                         failure, levels.commit, StoreOutcome.Step.SIMPLE))
                 .whenDone(
-                        _ -> {
+                        done.guard(_ -> {
                             queue.completed = chosen;
                             done.complete(Nothing.NOTHING);
-                        },
+                        }),
                         done::fail);
     }
 
@@ -240,7 +240,7 @@ final class SerialOperation {
                             1L << Math.min(attempts, MAX_PAUSE_DOUBLINGS));
             requests.after(
                     Duration.ofMillis(millis),
-                    () -> readRegister().whenDone(this::completePending, this::fail));
+                    () -> readRegister().whenDone(done.guard(this::completePending), this::fail));
         }
     }
 

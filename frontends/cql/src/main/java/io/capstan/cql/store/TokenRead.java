@@ -56,17 +56,17 @@ final class TokenRead {
         new PartitionRead(requests, rest, level, limit, rows)
                 .start()
                 .whenDone(
-                        _ -> {
+                        done.guard(_ -> {
                             if (rows.isStopped()) done.complete(Nothing.NOTHING);
                             else scanFrom(head.prefixEnd());
-                        },
+                        }),
                         done::fail);
     }
 
     private void scanFrom(Bytes from) {
         Bytes first = from.compareTo(keys.from()) < 0 ? keys.from() : from;
         requests.table(query.table().name())
-                .whenDone(table -> fetch(table, first, Bytes.EMPTY), done::fail);
+                .whenDone(done.guard(table -> fetch(table, first, Bytes.EMPTY)), done::fail);
     }
 
     private void fetch(TableEntry table, Bytes from, Bytes after) {
@@ -80,7 +80,7 @@ final class TokenRead {
                         new Query.Scan(from, keys.until(), limit, after),
                         level)
                 .whenDone(
-                        page -> {
+                        done.guard(page -> {
                             page.rows().forEach(rows::add);
                             Bytes last = page.continuation();
                             boolean skipsPartition =
@@ -90,7 +90,7 @@ final class TokenRead {
                             else if (skipsPartition)
                                 fetch(table, rows.head().prefixEnd(), Bytes.EMPTY);
                             else fetch(table, from, last);
-                        },
+                        }),
                         done::fail);
     }
 
