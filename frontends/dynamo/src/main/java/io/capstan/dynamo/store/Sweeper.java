@@ -69,7 +69,7 @@ public final class Sweeper {
                         "",
                         false,
                         definition -> {
-                            if (!definition.isSettled()) changes.finish(definition.name());
+                            if (!definition.isSettled()) changes.resume(definition);
                             TableEntry entry =
                                     node.view()
                                             .table(TableDefinition.storageName(definition.name()))

@@ -58,7 +58,19 @@ public final class TableChanges {
                 });
     }
 
-    void finish(String name) {
+    /// Short steps get a job of their own, which is never listed: a paused index must not keep its
+    /// table half created or half deleted.
+    void resume(TableDefinition seen) {
+        if (isShort(seen)) jobs.request(LeasedKind.CLEANUP, "settle DynamoDB table " + seen.name(), _ -> settle(seen.name()));
+        else finish(seen.name());
+    }
+
+    private Promise<Boolean> settle(String name) {
+        return catalog.find(name).then(found -> found.map(this::begin).orElseGet(Promise::done))
+                .map(_ -> true).recover(ApiException.class, _ -> Promise.of(false));
+    }
+
+    private void finish(String name) {
         jobs.request(
                 LeasedKind.INDEX,
                 "update the indexes of DynamoDB table " + name,
