@@ -1,6 +1,7 @@
 package io.capstan.dynamo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.capstan.core.request.AdminOperation.ControlJob;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.sim.fault.FaultKind;
@@ -16,11 +17,14 @@ class PausedIndexTest {
         var cluster = dynamo.cluster;
         var catalog = cluster.world().node(1).host().knowledge().catalog();
         dynamo.create("items", "", "");
-        dynamo.call("UpdateTable",
+        dynamo.call(
+                "UpdateTable",
                 "{'TableName':'items','AttributeDefinitions':[{'AttributeName':'g','AttributeType':'N'}],'GlobalSecondaryIndexUpdates':[{'Create':"
-                + "{'IndexName':'byG','KeySchema':[{'AttributeName':'g','KeyType':'HASH'}],'Projection':{'ProjectionType':'ALL'}}}]}");
+                        + "{'IndexName':'byG','KeySchema':[{'AttributeName':'g','KeyType':'HASH'}],'Projection':{'ProjectionType':'ALL'}}}]}");
         cluster.runUntil(() -> !Jobs.ofKind(catalog, "index").isEmpty());
-        var pause = new ControlJob(Jobs.ofKind(catalog, "index").getFirst().id(), ControlJob.Action.PAUSE);
+        var pause =
+                new ControlJob(
+                        Jobs.ofKind(catalog, "index").getFirst().id(), ControlJob.Action.PAUSE);
         cluster.await(cluster.gateways().node(1).cluster().administer(pause));
 
         dynamo.place = 2;
@@ -31,7 +35,8 @@ class PausedIndexTest {
 
         dynamo.place = 1;
         assertThat(dynamo.call("ListTables", "{}").list("TableNames")).isEmpty();
-        assertThat(dynamo.error("DescribeTable", "{'TableName':'items'}")).startsWith("ResourceNotFound");
+        assertThat(dynamo.error("DescribeTable", "{'TableName':'items'}"))
+                .startsWith("ResourceNotFound");
     }
 
     private boolean lacksStorage(int place) {

@@ -160,6 +160,8 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
             if (!places.isEmpty() && isShrinking(catalog, shard, node)) continue;
             if (places.stream().anyMatch(place -> !NodeStates.hasVoter(shard, place))) continue;
             int voters = shard.configuration().voters().size();
+            // During a move, both the old and the new node have a voter.
+            if (places.size() >= voters) continue;
             return refused(
                     ErrorCode.NOT_ENOUGH_NODES,
                     "without "

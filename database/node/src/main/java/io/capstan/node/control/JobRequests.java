@@ -125,7 +125,7 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
                     case PAUSE ->
                             removal.withState(
                                     JobEntry.State.RUNNING,
-                                    "to continue, run: capstan job resume " + id);
+                                    "paused until you run: capstan job resume " + id);
                     case RESUME -> removal.withState(JobEntry.State.RUNNING, "");
                     case CANCEL -> removal.withState(JobEntry.State.FAILED, "cancelled");
                 };

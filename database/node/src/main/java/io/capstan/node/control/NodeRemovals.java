@@ -50,7 +50,7 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
     }
 
     private boolean isActive(JobEntry job) {
-        return job.isRunning() && catalog.row(JobKeys.paused(job.id())).isEmpty();
+        return job.isRunning() && !NodeStates.isPaused(catalog, job);
     }
 
     void advance(Turn turn) {

@@ -2,6 +2,7 @@ package io.capstan.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.catalog.Job;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.ControlJob;
 import io.capstan.node.control.job.NodeStates;
@@ -35,6 +36,19 @@ class RemovalJobTest {
 
         cluster.await("the removal", catalog -> catalog.isRemoved(cluster.id("n3")));
         cluster.assertNothingIsLost("n4");
+    }
+
+    @Test
+    void aPausedRemovalLetsAnotherNodeOfItsShardsBeHealed() {
+        assertNothingMovesAfter(ControlJob.Action.PAUSE);
+        cluster.set("healing=on node.replace_after=1s");
+        cluster.world.kill("n2");
+        cluster.awaitJob("heal", Job::hasEnded);
+        assertThat(cluster.holders(JobCluster.SHARD)).containsExactly("n1", "n3", "n4");
+        cluster.world.start("n5");
+        cluster.start(new ControlJob(1, ControlJob.Action.RESUME));
+        cluster.await("the removal", catalog -> catalog.isRemoved(cluster.id("n3")));
+        cluster.assertNothingIsLost("n5");
     }
 
     @Test

@@ -61,13 +61,19 @@ public final class TableChanges {
     /// Short steps get a job of their own, which is never listed: a paused index must not keep its
     /// table half created or half deleted.
     void resume(TableDefinition seen) {
-        if (isShort(seen)) jobs.request(LeasedKind.CLEANUP, "settle DynamoDB table " + seen.name(), _ -> settle(seen.name()));
+        if (isShort(seen))
+            jobs.request(
+                    LeasedKind.CLEANUP,
+                    "settle DynamoDB table " + seen.name(),
+                    _ -> settle(seen.name()));
         else finish(seen.name());
     }
 
     private Promise<Boolean> settle(String name) {
-        return catalog.find(name).then(found -> found.map(this::begin).orElseGet(Promise::done))
-                .map(_ -> true).recover(ApiException.class, _ -> Promise.of(false));
+        return catalog.find(name)
+                .then(found -> found.map(this::begin).orElseGet(Promise::done))
+                .map(_ -> true)
+                .recover(ApiException.class, _ -> Promise.of(false));
     }
 
     private void finish(String name) {

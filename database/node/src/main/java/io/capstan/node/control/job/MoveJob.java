@@ -38,6 +38,12 @@ public final class MoveJob implements JobKind {
     /// If the target has not accepted the move after this time, the job fails.
     private static final Duration ACCEPT_WITHIN = Duration.ofSeconds(30);
 
+    /// For a removal, a new replica that has not caught up by then is replaced by another.
+    private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(80);
+
+    /// How long the runner waits for the answer to a step.
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
     private static final int OFFERED = 0;
     private static final int ACCEPTED = 1;
 
@@ -156,11 +162,18 @@ public final class MoveJob implements JobKind {
         Optional<String> failure = failure(job, shard, context);
         if (failure.isPresent()) return JobStep.save(job.failing(failure.get()));
         if (job.step() == OFFERED && !to(job).isNone()) return new JobStep.Wait("");
-        boolean hopeless =
-                servesRemoval(job, catalog) && context.failures() > ReplicaMove.MAX_FAILURES;
+        boolean hopeless = servesRemoval(job, catalog) && hasStalled(job, context);
         return change(shard, from(job), to(job), hopeless, catalog)
                 .<JobStep>map(change -> new JobStep.Call(shard, change))
                 .orElseGet(() -> new JobStep.Wait(""));
+    }
+
+    /// Calls also time out while a large replica is being filled. So each attempt gets about as
+    /// long as all earlier ones together, and one of them is long enough.
+    private static boolean hasStalled(Job job, JobContext context) {
+        long ageMillis = context.now().hybrid().millis() - job.started().millis();
+        long attemptMillis = context.failures() * CALL_TIMEOUT.toMillis();
+        return attemptMillis >= Math.max(FIRST_ATTEMPT.toMillis(), ageMillis / 2);
     }
 
     private static boolean servesRemoval(Job job, Catalog catalog) {

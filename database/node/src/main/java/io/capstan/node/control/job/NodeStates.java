@@ -1,5 +1,6 @@
 package io.capstan.node.control.job;
 
+import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.SystemGroupSize;
@@ -80,10 +81,16 @@ public final class NodeStates {
         return SystemGroupSize.forNodes((int) others);
     }
 
+    public static boolean isPaused(Catalog catalog, JobEntry removal) {
+        return catalog.row(JobKeys.paused(removal.id())).isPresent();
+    }
+
+    /// A paused removal does not count: the node's shards must still heal and split.
     static Optional<NodeId> leavingMember(Catalog catalog, ShardDescriptor shard) {
         return shard.members().stream()
                 .map(Member::node)
                 .filter(node -> isLeaving(catalog, node))
+                .filter(node -> catalog.jobOn(node).filter(job -> isPaused(catalog, job)).isEmpty())
                 .findFirst();
     }
 }

@@ -1,0 +1,40 @@
+package io.capstan.node.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.AdminOperation.MoveReplica;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/// n4 cannot fill a replica while its store flushes nothing.
+class RemovalWithSlowCopyTest {
+    @Test
+    void laterAttemptsGetMoreTimeToFillTheReplica() {
+        var cluster = new JobCluster(4, JobCluster.RAFT);
+        cluster.node("n4").stallFlushes(true);
+        cluster.ask(new AdminOperation.RemoveNode(cluster.id("n3")));
+        cluster.await("a learner", _ -> cluster.holders(JobCluster.SHARD).contains("n4"));
+        long first = cluster.shard().epoch();
+        cluster.world.run(Duration.ofMinutes(4));
+        long later = cluster.shard().epoch();
+        cluster.world.run(Duration.ofMinutes(2));
+        assertThat(cluster.shard().epoch()).isEqualTo(later).isGreaterThan(first);
+        cluster.node("n4").stallFlushes(false);
+        cluster.await("the removal", catalog -> catalog.isRemoved(cluster.id("n3")));
+        cluster.assertNothingIsLost("n4");
+    }
+
+    @Test
+    void aRemovalBeginsWhileAMovingShardHasVotersOnAllNodes() {
+        var cluster = new JobCluster(4, JobCluster.QUORUM);
+        cluster.node("n4").stallFlushes(true);
+        cluster.start(new MoveReplica(JobCluster.SHARD, cluster.id("n3"), cluster.id("n4")));
+        cluster.await("the move", _ -> cluster.shard().configuration().isJoint());
+        cluster.ask(new AdminOperation.RemoveNode(cluster.id("n2")));
+        cluster.node("n4").stallFlushes(false);
+        cluster.await("the removal", catalog -> catalog.isRemoved(cluster.id("n2")));
+        assertThat(cluster.holders(JobCluster.SHARD)).containsExactly("n1", "n3", "n4");
+        cluster.assertNothingIsLost("n4");
+    }
+}
