@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Five nodes of release 0.3 are upgraded one by one while clients of all protocols write and jobs are in progress.
-# A copy is paused. A dead node holds up a drain, a removal, a healing, an alteration and a CQL index. A DynamoDB
+# A copy is paused, and a saga retries.
+# A dead node holds up a drain, a removal, a healing, an alteration and a CQL index. A DynamoDB
 # index and SQL's cleanup begin just before the first node stops. Short jobs follow each other all the time.
 # Afterwards every job must end, and no acknowledged row may be missing.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
@@ -21,6 +22,23 @@ all_have_ended() { list_jobs && ! grep -qE '^\S+ +\S+ +(running|paused|cancellin
 leave_garbage() {
     quietly ask sql -c 'CREATE TABLE scrap AS SELECT generate_series(1, 5000) AS id' -c 'DROP TABLE scrap'
 }
+
+# Its last step comes after the pivot, and is tried until the row in its way is gone.
+begin_saga() {
+    quietly ask sql -c 'CREATE TABLE steps (id int PRIMARY KEY)' -c 'INSERT INTO steps VALUES (2)' \
+        -c "CREATE FUNCTION pass() RETURNS void LANGUAGE plpgsql
+            AS 'BEGIN IF EXISTS (SELECT FROM steps WHERE id = 2) THEN RAISE serialization_failure; END IF; END'"
+    cat >"$work/saga.yaml" <<'END'
+name: patient
+retry: {longest_pause: 2s}
+steps:
+  - {name: first, pivot: true, sql: {statement: INSERT INTO steps VALUES (1)}}
+  - {name: last, sql: {statement: SELECT pass()}}
+END
+    ask saga run "$work/saga.yaml" --id patient --no-wait
+}
+
+saga_is_done() { ask saga list | grep -w done; }
 
 # A command may fail while its node restarts.
 short_jobs() {
@@ -46,6 +64,7 @@ begin_cluster
 quietly ask cluster set balancing=off splitting=off node.replace_after=20s
 "${clients[@]}" create
 "${indexes[@]}" load
+begin_saga
 quietly ask table create ranges --partitioning range --shards 1
 quietly ask table create tenants --partitioning directory --replicas 1
 quietly ask table create altered --shards 1
@@ -86,6 +105,9 @@ start_node 5
 within 60 "the cluster's version is raised" ask upgrade finish
 leave_garbage
 ask job resume "$copy"
+! saga_is_done || fail "the saga has ended too early"
+quietly ask sql -c 'DELETE FROM steps WHERE id = 2'
+within 60 "the saga has completed" saga_is_done
 : >"$work/enough"
 # shellcheck disable=SC2086
 wait $writers
