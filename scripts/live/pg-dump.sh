@@ -85,7 +85,7 @@ pg_dump "$there/directory" | psql -Xq1 -v ON_ERROR_STOP=1 -f - "$here/detour" >/
 for name in direct detour; do
     [ "$(policies "$here/$name")" = "$(policies "$here/bank")" ] || fail "$name has other policies: $(policies "$here/$name")"
     same_dumps "$there/directory" "$here/$name"
-    [[ $(value "$here/$name" "BEGIN; TABLE visits" 2>&1) = *non-transactional* ]] || fail "visits has transactions in $name"
+    [[ $(value "$here/$name" "BEGIN; TABLE visits FOR UPDATE" 2>&1) = *non-transactional* ]] || fail "visits has transactions in $name"
 done
 said "policies came back, directly and by way of PostgreSQL: $(policies "$here/detour" | tr '\n' ' ')"
 

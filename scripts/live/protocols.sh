@@ -93,7 +93,7 @@ sql 2 "begin; insert into r values (1, 1); insert into p values (1, 1); insert i
     "insert into a values (1, 0)" "insert into m values (1, 0)" "insert into b values (1, 0)" \
     "update a set n = 1 where id = 1" "update m set n = 1 where id = 1" "update b set n = 1 where id = 1"
 expect '^6$' sql 2 "select r.n + p.n + s.n + a.n + m.n + b.n from r, p, s, a, m, b where p.n = 1 and s.n = 1"
-refused 'non-transactional' sql 2 "begin; update b set n = 2 where id = 1"
+refused 'non-transactional' sql 2 "begin; update b set n = 2 where id = 1; update a set n = 2 where id = 1"
 refused 'without transactions' sql 2 "create index on a (n)"
 expect 'new a: .*semi_sync' sql 1 "alter table a set (ack = 'semi_sync')"
 expect 'new s: .*N=3' sql 1 "alter table s set (replicas = 3)"

@@ -167,7 +167,9 @@ final class EngineSession implements SqlSession {
     @Override
     public KvTransaction storeTransaction() {
         Invariant.check(context.state().isInBlock(), "no transaction block is open");
-        return context.state().start(StatementRunner.Mode.ONE_OF_SEVERAL).store();
+        SqlTransaction transaction = context.state().start(StatementRunner.Mode.ONE_OF_SEVERAL);
+        transaction.quorumWrites().noteOtherWrites();
+        return transaction.store();
     }
 
     @Override

@@ -5,11 +5,13 @@ import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.dml.AffectedRows;
 import io.capstan.sql.dml.DmlPlan;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.ExecutionStatistics;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.syntax.Dml;
@@ -218,6 +220,7 @@ final class RowPlan implements Plan {
                             ? plan.command()
                             : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
         for (int oid : bound.namedOids()) context.access().requireUsageFor(oid);
+        if (bound.locksRows() && context.state().isInBlock()) requireLockableTables();
         if (!onlyReads()) context.allowStaging();
         if (othersMayWrite) {
             context.view().freeze(context.memory());
@@ -226,6 +229,17 @@ final class RowPlan implements Plan {
         }
         context.useRows(bound.relations());
         return bound.start(context, parameters);
+    }
+
+    /// The rest of the block would rely on a lock that does not exist.
+    private void requireLockableTables() {
+        for (Relation relation : bound.relations())
+            if (relation instanceof StoredTable table
+                    && !table.definition().storage().keyspace().transactional())
+                throw SqlException.unsupported(
+                        "locking rows in a query on non-transactional table \""
+                                + table.name()
+                                + "\"");
     }
 
     /// Whether the statistics of its tables have changed so much that it should be planned again.

@@ -203,6 +203,8 @@ final class TransactionState {
 
     /// After a failure the transaction is still to be rolled back, or its statement repeated.
     void commit() {
+        if (started != null && (roles.roles().hasPending() || !notifications.pending().isEmpty()))
+            started.quorumWrites().noteOtherWrites();
         tableLocks.verify();
         advisoryLocks.verifyFor(started, isInBlock());
         List<String> droppedRoles = roles.beforeCommit();

@@ -99,7 +99,7 @@ class TablePolicyTest {
                                 "create index on q (n)",
                                 "alter table q add check (n > 0)",
                                 "create table c (q int references q)",
-                                "begin; table q"))
+                                "begin; table q for update"))
                 .allSatisfy(sql -> assertThat(db.outcome(sql)).isEqualTo("0A000"));
         assertThat(db.connect().rows("table q order by id")).containsExactly("1|5", "2|3");
     }

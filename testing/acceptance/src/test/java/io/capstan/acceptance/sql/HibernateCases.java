@@ -1,6 +1,7 @@
 package io.capstan.acceptance.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
@@ -47,7 +48,7 @@ abstract class HibernateCases {
 
     @Test
     void hibernateCreatesValidatesUsesAndDropsItsSchema() {
-        try (SessionFactory factory = createSchema()) {
+        try (SessionFactory factory = createSchema(Author.class, Book.class)) {
             factory.getSchemaManager().validateMappedObjects();
             Book book = new Book();
             factory.inTransaction(session -> List.of(book.author, book).forEach(session::persist));
@@ -72,10 +73,36 @@ abstract class HibernateCases {
         }
     }
 
-    private SessionFactory createSchema() {
+    @Entity(name = "Basket")
+    @jakarta.persistence.Table(
+            options = "WITH (replication = 'multi_primary', conflict = 'lww', shards = 1)")
+    static class Basket {
+        @Id long id = 1;
+        int apples;
+    }
+
+    @Test
+    void hibernateUsesSingleRowsOfAMultiPrimaryTable() {
+        try (SessionFactory factory = createSchema(Basket.class)) {
+            factory.inTransaction(session -> session.persist(new Basket()));
+            factory.inTransaction(session -> session.find(Basket.class, 1L).apples = 3);
+            factory.inTransaction(session -> {
+                Basket found = session.find(Basket.class, 1L);
+                assertThat(found.apples).isEqualTo(3);
+                session.remove(found);
+            });
+            factory.inTransaction(session -> assertThat(session.find(Basket.class, 1L)).isNull());
+            assertThatThrownBy(() ->
+                            factory.inTransaction(session ->
+                                    session.find(Basket.class, 1L, LockModeType.PESSIMISTIC_WRITE)))
+                    .hasMessageContaining("non-transactional");
+            factory.getSchemaManager().dropMappedObjects(false);
+        }
+    }
+
+    private SessionFactory createSchema(Class<?>... entities) {
         return new Configuration()
-                .addAnnotatedClass(Author.class)
-                .addAnnotatedClass(Book.class)
+                .addAnnotatedClasses(entities)
                 .setProperty("hibernate.connection.url", "jdbc:" + cluster.url())
                 .setProperty("hibernate.hbm2ddl.auto", "update")
                 .setProperty("hibernate.hbm2ddl.halt_on_error", "true")

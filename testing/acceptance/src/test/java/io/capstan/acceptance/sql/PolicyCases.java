@@ -88,7 +88,7 @@ abstract class PolicyCases {
                                         () ->
                                                 run(
                                                         connection,
-                                                        "begin; delete from cart where id = 1"))
+                                                        "begin; delete from cart where id = 1; insert into cart values (3, 1)"))
                                 .getSQLState())
                 .isEqualTo("0A000");
     }

@@ -50,7 +50,8 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
 
     @Override
     public void put(int key, long value, int ttlSeconds) {
-        execute(
+        write(
+                key,
                 "INSERT INTO # VALUES ("
                         + key
                         + ", "
@@ -60,7 +61,7 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
 
     @Override
     public void delete(int key) {
-        execute("DELETE FROM # WHERE k = " + key);
+        write(key, "DELETE FROM # WHERE k = " + key);
     }
 
     @Override
@@ -123,18 +124,26 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
         return Optional.of(new SqlFollower(cluster, DATABASE, name));
     }
 
+    /// Half of the rows are written as an ORM does.
+    private void write(int key, String sql) {
+        execute(key % 2 == 0 ? sql : "BEGIN; " + sql + "; COMMIT");
+    }
+
     /// `#` stands for the table.
     private List<List<String>> execute(String sql) {
         return executeIn(DATABASE, sql.replace("#", name));
     }
 
-    /// A default snapshot may lack what another node has just committed.
+    /// Below cluster version 14, a default snapshot may lack what another node has just committed.
     private List<List<String>> executeIn(String database, String sql) {
         return cluster.call(process -> {
             var connection = new SqlConnection(process, database, 0, false, _ -> {});
             try {
                 if (hasIndex()) connection.execute("SET capstan.consistency = linearizable");
-                return connection.execute(sql).rows();
+                List<List<String>> rows = List.of();
+                for (String statement : sql.split("; ", -1))
+                    rows = connection.execute(statement).rows();
+                return rows;
             } finally {
                 connection.close();
             }

@@ -8,7 +8,6 @@ import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
-import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import java.util.ArrayList;
@@ -23,37 +22,46 @@ import org.jspecify.annotations.Nullable;
 /// has the value that was read. Otherwise the table's conflict rule decides between writers.
 final class QuorumRows implements RowStore {
     private final KvDatabase store;
+    private final QuorumWrites writes;
+    private final TableDefinition table;
+    private final boolean inBlock;
     private final Keyspace keyspace;
     private final @Nullable Consistency level;
     private final Map<Bytes, @Nullable Bytes> readForWrite = new LinkedHashMap<>();
+    private boolean isReadCurrent;
 
-    QuorumRows(KvDatabase store, Keyspace keyspace, @Nullable Consistency level) {
-        this.store = store;
-        this.keyspace = keyspace;
+    QuorumRows(
+            SqlTransaction transaction,
+            TableDefinition table,
+            @Nullable Consistency level,
+            boolean inBlock) {
+        this.store = transaction.database().store();
+        this.writes = transaction.quorumWrites();
+        this.table = table;
+        this.keyspace = table.storage().keyspace();
         this.level = level;
-    }
-
-    static SqlException refusalInBlock(TableDefinition table) {
-        return SqlException.unsupported(
-                        "using non-transactional table \""
-                                + table.name()
-                                + "\" inside a transaction block")
-                .withDetail("Its replication protocol cannot commit several statements together.")
-                .withHint(
-                        "Run the statement in autocommit mode, or create the table with"
-                                + " replication='raft'.");
+        this.inBlock = inBlock;
     }
 
     @Override
     public List<@Nullable Bytes> getAll(List<Bytes> keys) {
         List<@Nullable Bytes> values = new ArrayList<>();
-        for (Bytes key : keys) values.add(store.get(keyspace.name(), key, level));
+        for (Bytes key : keys) values.add(get(key));
         return values;
+    }
+
+    private @Nullable Bytes get(Bytes key) {
+        HeldWrite held = writes.heldIn(keyspace);
+        return held != null && held.key().equals(key)
+                ? held.value()
+                : store.get(keyspace.name(), key, level);
     }
 
     @Override
     public KvPage scan(KvScan scan) {
-        return store.scan(scan, level);
+        KvPage page = store.scan(scan, level);
+        HeldWrite held = writes.heldIn(keyspace);
+        return held == null ? page : held.over(scan, page);
     }
 
     @Override
@@ -66,10 +74,10 @@ final class QuorumRows implements RowStore {
     public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
         List<@Nullable Bytes> values = new ArrayList<>();
         for (Bytes key : keys) {
-            if (!readForWrite.containsKey(key)) {
-                if (!readForWrite.isEmpty()) throw severalRows();
-                readForWrite.put(key, store.get(keyspace.name(), key, level));
-            }
+            if (!readForWrite.isEmpty() && !readForWrite.containsKey(key)) throw severalRows();
+            // The statements of a routine share this object, and may have written the row since.
+            readForWrite.put(key, isReadCurrent ? readForWrite.get(key) : get(key));
+            isReadCurrent = writes.heldIn(keyspace) == null;
             values.add(readForWrite.get(key));
         }
         return values;
@@ -78,18 +86,9 @@ final class QuorumRows implements RowStore {
     @Override
     public void write(Map<Bytes, @Nullable Bytes> values) {
         if (values.size() > 1) throw severalRows();
-        values.forEach(this::writeRow);
-    }
-
-    private void writeRow(Bytes key, @Nullable Bytes value) {
-        if (keyspace.conditional()) {
-            if (store.compareAndSet(keyspace.name(), key, readForWrite.get(key), value)) return;
-            throw new KvException(
-                    KvException.Kind.SERIALIZATION,
-                    "could not serialize access due to concurrent update");
-        }
-        if (value == null) store.delete(keyspace.name(), key, level);
-        else store.put(keyspace.name(), key, value, level);
+        isReadCurrent &= values.isEmpty();
+        values.forEach((Bytes key, @Nullable Bytes value) ->
+                writes.write(new HeldWrite(table, key, readForWrite.get(key), value), inBlock));
     }
 
     private static SqlException severalRows() {

@@ -43,9 +43,11 @@ public final class SqlTransaction {
         private final SqlCatalog base;
         private final @Nullable SqlCatalog edited;
         private final TemporaryObjects.Savepoint temporary;
+        private final @Nullable HeldWrite held;
 
         private Savepoint(SqlTransaction transaction) {
             temporary = transaction.database.temporary().savepoint();
+            held = transaction.quorumWrites.held;
             writes = transaction.store.savepoint();
             dependencies = transaction.checks.written().size();
             base = transaction.schema.committed();
@@ -63,6 +65,7 @@ public final class SqlTransaction {
     private final TableLocks tableLocks;
     private final TableDependencies dependencies;
     private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
+    private final QuorumWrites quorumWrites;
     private final OpenRemovals removals;
     private final TransactionCatalog schema;
     private final SkippedLocks skipped = new SkippedLocks();
@@ -87,6 +90,7 @@ public final class SqlTransaction {
         this.store = database.begin(isolation, readOnly, level, database.waitLimit());
         this.checks = new SchemaChecks(database, store, isolation, tableLocks);
         this.tableLocks = tableLocks;
+        this.quorumWrites = new QuorumWrites(this, isolation, level);
         this.removals = new OpenRemovals(database, store);
 
         this.dependencies = new TableDependencies(database, checks, tableLocks);
@@ -125,7 +129,7 @@ public final class SqlTransaction {
         return store.exportSnapshot();
     }
 
-    /// Lets a dump, which always runs in a block, read tables without transactions as they are now.
+    /// Lets a dump with a shared snapshot read tables without transactions as they are now.
     public void beDump() {
         isDump = true;
     }
@@ -154,6 +158,10 @@ public final class SqlTransaction {
 
     public TransactionCatalog schema() {
         return schema;
+    }
+
+    public QuorumWrites quorumWrites() {
+        return quorumWrites;
     }
 
     SkippedLocks skippedLocks() {
@@ -254,6 +262,7 @@ public final class SqlTransaction {
     /// gets the same [answers][StatementReads].
     public void rewind(Savepoint beforeStatement) {
         store.rollbackTo(beforeStatement.writes);
+        quorumWrites.held = beforeStatement.held;
         database.temporary().rollbackTo(beforeStatement.temporary);
         reads.rewind();
     }
@@ -282,7 +291,9 @@ public final class SqlTransaction {
 
     /// Whether its reads, locks and commit can be suspended.
     public boolean canSuspend() {
-        return !schema.isChanging() && !(level instanceof Consistency.Eventual);
+        return !schema.isChanging()
+                && quorumWrites.held == null
+                && !(level instanceof Consistency.Eventual);
     }
 
     /// Notes that the statement reads or writes the table's rows. If the transaction has changed
@@ -313,10 +324,9 @@ public final class SqlTransaction {
         if (keyspace.transactional()) return new TransactionalRows(this, table);
         if (readsThePast && !isDump)
             throw SqlException.unsupported("AS OF SYSTEM TIME for a table without transactions");
-        if (inBlock && !isDump) throw QuorumRows.refusalInBlock(table);
         verifyCatalogAtAnyReplica();
         return quorumRows.computeIfAbsent(
-                keyspace, _ -> new QuorumRows(database.store(), keyspace, level));
+                keyspace, _ -> new QuorumRows(this, table, level, inBlock));
     }
 
     /// Where to write to this storage of the table within the transaction.
@@ -357,6 +367,8 @@ public final class SqlTransaction {
 
     /// The same for row locks, which conflict with fewer table locks.
     public void dependOnLocks(TableDefinition table) {
+        if (table.storage().keyspace().transactional() && !table.storage().isTemporary())
+            quorumWrites.requireNoneHeld();
         if (readsThePast) throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
         if (!TableVersionRow.existsFor(table)
                 || !(schema.committed().entry(table.oid()).orElse(null)
@@ -552,6 +564,7 @@ public final class SqlTransaction {
 
     public void rollbackTo(Savepoint savepoint) {
         store.rollbackTo(savepoint.writes);
+        quorumWrites.held = savepoint.held;
         schema.rollbackTo(savepoint.base, savepoint.edited);
         database.temporary().rollbackTo(savepoint.temporary);
         checks.keepFirstWritten(savepoint.dependencies);
@@ -570,12 +583,16 @@ public final class SqlTransaction {
     /// After a failure, the caller rolls back.
     public void commit(Supplier<CommitProtocol> protocol) {
         store.freshness().pause();
-        if (writesOrLocks()) store.useCommitProtocol(protocol.get());
+        if (writesOrLocks()) {
+            quorumWrites.requireNoneHeld();
+            store.useCommitProtocol(protocol.get());
+        }
         if (protectsTables && isolation == Isolation.READ_COMMITTED)
             dependencies.passSharedFences(schema.committed(), store);
         dependencies.completeTableLocks(schema.committed());
         if (!schema.isChanging()) {
             commitRows();
+            quorumWrites.commit();
             tableLocks.ended(store);
             database.temporary().commit(schema.committed());
             return;

@@ -1,0 +1,86 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction's writes to tables without transactions. Outside a block they take effect at once.
+///
+/// Invariant: a block that commits a [HeldWrite] commits nothing else, so it takes effect entirely
+/// or not at all.
+public final class QuorumWrites {
+    private final SqlTransaction transaction;
+    private final Isolation isolation;
+    private final @Nullable Consistency level;
+    @Nullable HeldWrite held;
+    private boolean hasOtherWrites;
+
+    QuorumWrites(SqlTransaction transaction, Isolation isolation, @Nullable Consistency level) {
+        this.transaction = transaction;
+        this.isolation = isolation;
+        this.level = level;
+    }
+
+    @Nullable HeldWrite heldIn(Keyspace keyspace) {
+        return held != null && held.keyspace().equals(keyspace) ? held : null;
+    }
+
+    void write(HeldWrite row, boolean inBlock) {
+        if (!inBlock) {
+            row.send(transaction.database().store(), level);
+            return;
+        }
+        if (isolation != Isolation.READ_COMMITTED)
+            throw SqlException.unsupported(
+                    "writing non-transactional table \""
+                            + row.table().name()
+                            + "\" in a block above READ COMMITTED");
+        HeldWrite earlier = held == null ? row : held;
+        if (hasOtherWrites
+                || transaction.writesOrLocks()
+                || !earlier.keyspace().equals(row.keyspace())
+                || !earlier.key().equals(row.key())) throw HeldWrite.refusalOfMore(row.table());
+        held = new HeldWrite(earlier.table(), row.key(), earlier.stored(), row.value());
+    }
+
+    /// The commit will include something besides rows of SQL's tables.
+    public void noteOtherWrites() {
+        requireNoneHeld();
+        hasOtherWrites = true;
+    }
+
+    void requireNoneHeld() {
+        if (held != null) throw HeldWrite.refusalOfMore(held.table());
+    }
+
+    /// Like a statement, it checks the schema at any replica, so that it needs no majority.
+    void commit() {
+        if (held == null) return;
+        Database database = transaction.database();
+        TableDefinition table = held.table();
+        SqlCatalog known = transaction.schema().committed();
+        Bytes version =
+                database.store()
+                        .get(
+                                database.keyspace(),
+                                StorageKeys.CATALOG_VERSION,
+                                Consistency.EVENTUAL);
+        SqlCatalog newest =
+                StoredCatalog.version(version) > known.version()
+                        ? database.computeSeparately(database::readCatalog)
+                        : known;
+        if (!table.storage().isKeyValueTable()
+                && !newest.entry(table.oid()).equals(Optional.of(table)))
+            throw SchemaChange.conflict();
+        // A row that the block has inserted and deleted again must not delete another's.
+        if (held.stored() != null || held.value() != null) held.send(database.store(), level);
+    }
+}
