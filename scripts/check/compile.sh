@@ -121,8 +121,11 @@ remove_classes() {
 copy_maven_classes() {
     local folder
     remove_classes
-    for folder in ./*/*/target/classes; do cp -R "$folder/." "$classes" || return 1; done
-    for folder in ./*/*/target/test-classes; do cp -R "$folder/." "$test_classes" || return 1; done
+    for folder in ./*/*/target; do
+        [ -f "$folder/../pom.xml" ] || continue # a module that was moved leaves its old classes behind
+        [ ! -d "$folder/classes" ] || cp -R "$folder/classes/." "$classes" || return 1
+        [ ! -d "$folder/test-classes" ] || cp -R "$folder/test-classes/." "$test_classes" || return 1
+    done
     outline >"$compiled/outline"
 }
 

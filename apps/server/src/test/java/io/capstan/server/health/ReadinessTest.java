@@ -145,7 +145,7 @@ class ReadinessTest {
                         """
                         "stopped":"","disk":"normal","replicas":[{"shard":2,"table":2,"replica":1,\
                         "epoch":1,"voters":3,"leaderless":false,"role":"F","term":3,"commit":7,\
-                        "applied":7,"last":7,"leader":"n2","detail":"",\
+                        "applied":7,"last":7,"leader":"n2","detail":"","holds":{},\
                         "failure":"a \\"b\\"\\u000a\\u001bé","progress":[]}],"lost":[],\
                         "peers":[{"id":"n2","name":"n2","address":"127.0.0.1:7401","admin":"",\
                         "liveness":"alive","refused":""},\

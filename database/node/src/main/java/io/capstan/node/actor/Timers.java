@@ -99,8 +99,7 @@ public final class Timers {
     }
 
     /// Takes the next timer that is due at `now`, or null.
-    @Nullable
-    public DueTimer poll(long now) {
+    @Nullable public DueTimer poll(long now) {
         ArmedTimer head = head();
         if (head == null || head.deadline > now) return null;
         queue.poll();
