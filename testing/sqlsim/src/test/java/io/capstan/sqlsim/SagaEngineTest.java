@@ -26,6 +26,7 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.saga.engine.SagaEngine;
+import io.capstan.saga.engine.SagasForSql;
 import io.capstan.saga.engine.port.HttpAnswer;
 import io.capstan.saga.engine.port.HttpCall;
 import io.capstan.saga.engine.port.HttpCaller;
@@ -86,6 +87,7 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
                                 process::open,
                                 _ -> new Permissions(grants),
                                 memory));
+        process.useSagas(new SagasForSql(engine));
         engine.start();
     }
 
@@ -259,5 +261,58 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
         status = 200;
         assertThat(after(3, "a").state()).isEqualTo(SagaState.DONE);
         assertThat(memory.usedBytes()).isEqualTo(memory.limitBytes());
+    }
+
+    private static String startInSql(String id, String input) {
+        return "SELECT length(capstan_start_saga('"
+                + id
+                + "', $${name: add, steps: [{name: a, sql: [{statement: 'INSERT INTO orders VALUES ($1)',"
+                + " parameters: ['${input.id}']}]}]}$$, '"
+                + input
+                + "'))";
+    }
+
+    @Test
+    void aSagaOfSqlRunsExactlyIfItsTransactionCommits() {
+        run(connection, startInSql("alone", "{\"id\": 1}"), startInSql("alone", "{\"id\": 1}"));
+        run(connection, "BEGIN", startInSql("undone", "{\"id\": 2}"), "ROLLBACK");
+        run(
+                connection,
+                "BEGIN ISOLATION LEVEL SERIALIZABLE",
+                startInSql("kept", "{\"id\": 3}"),
+                "SAVEPOINT s",
+                startInSql("taken-back", "{\"id\": 4}"),
+                "ROLLBACK TO s");
+        pass(10);
+        assertThat(run(connection, "SELECT count(*) FROM capstan_sagas")).containsExactly(1L);
+        run(
+                connection,
+                "COMMIT",
+                "SET capstan.consistency = eventual",
+                startInSql("weak", "{\"id\": 5}"));
+        pass(2);
+        assertThat(run(connection, "SELECT id FROM orders")).containsExactly(1L, 3L, 5L);
+        assertThat(run(connection, "SELECT count(*) FROM capstan_sagas WHERE state = 'done'"))
+                .containsExactly(3L);
+        assertThat(run(connection, "SELECT (steps->0->>'attempts')::int FROM capstan_saga('kept')"))
+                .containsExactly(1L);
+    }
+
+    @Test
+    void sqlRefusesMistakesAndShowsOnlyOwnSagas() {
+        run(connection, startInSql("a", "{\"id\": 1}"), "CREATE ROLE bob LOGIN");
+        assertThatThrownBy(() -> run(connection, startInSql("a", "{\"id\": 2}")))
+                .hasMessageContaining("CAP-2002");
+        assertThatThrownBy(() -> run(connection, startInSql("b", "{}")))
+                .hasMessage("line 1 of the saga: the input id is missing");
+        assertThatThrownBy(() -> run(connection, "SELECT capstan_start_saga('b', NULL)"))
+                .hasMessageContaining("NULL");
+        assertThatThrownBy(() -> run(connection, "SET ROLE bob", startInSql("b", "{\"id\": 2}")))
+                .hasMessageContaining("permission denied");
+        assertThat(
+                        run(
+                                connection,
+                                "SELECT 1 FROM capstan_sagas UNION ALL SELECT 1 FROM capstan_saga('a')"))
+                .isEmpty();
     }
 }

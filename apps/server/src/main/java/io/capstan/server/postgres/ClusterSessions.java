@@ -16,6 +16,7 @@ import io.capstan.server.security.NodeSecurity;
 import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.memory.TemporaryFiles;
@@ -25,6 +26,7 @@ import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.SqlTableNames;
 import io.capstan.sqlstore.VersionCopies;
+import io.capstan.sqlstore.change.FeedPages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +52,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private static final Duration STATISTICS_DELAY = Duration.ofSeconds(3);
 
     private final SqlMemory memory;
+    private final SystemEnvironment environment;
     private final Engine engine;
     private final LocalNode node;
     private final Optional<NodeSecurity> security;
@@ -77,7 +80,6 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 new SqlMemory(
                         nodeMemory.part(limits.memoryBytes(), new AtomicLong()::addAndGet),
                         Optional.of(files).filter(_ -> limits.temporaryBytes() > 0));
-        engine = new Engine(new SystemEnvironment(memory));
         this.node = node;
         this.security = security;
         LocalNode trusted =
@@ -87,6 +89,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 CapstanClient.builder()
                         .requester(ClusterSessions::requester)
                         .buildFor(trusted, ClusterSessions::trace);
+        environment = new SystemEnvironment(memory, new FeedPages(client));
+        engine = new Engine(environment);
         Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
@@ -155,6 +159,11 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 sqlClient,
                 security.map(secure -> new ClusterAccessPolicy(secure, caller, node)),
                 new ClusterDirectory(local, peers, caller, socket));
+    }
+
+    /// Sagas are created later, because their steps need sessions.
+    public void useSagas(SqlSagas sagas) {
+        environment.useSagas(sagas);
     }
 
     public Map<String, String> tableNames(List<TableEntry> tables) {

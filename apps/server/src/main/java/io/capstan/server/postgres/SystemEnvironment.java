@@ -1,18 +1,39 @@
 package io.capstan.server.postgres;
 
+import io.capstan.sql.api.SqlChanges;
+import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.session.Environment;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/// The machine's clock and unpredictable random numbers, for SQL functions.
+/// The machine's clock, unpredictable random numbers, feeds and sagas, for SQL functions.
 final class SystemEnvironment implements Environment {
     private final SecureRandom random = new SecureRandom();
     private final SqlMemory memory;
+    private final SqlChanges changes;
+    private volatile @Nullable SqlSagas sagas;
 
-    SystemEnvironment(SqlMemory memory) {
+    SystemEnvironment(SqlMemory memory, SqlChanges changes) {
         this.memory = memory;
+        this.changes = changes;
+    }
+
+    void useSagas(SqlSagas ofNode) {
+        sagas = ofNode;
+    }
+
+    @Override
+    public Optional<SqlSagas> sagas() {
+        return Optional.ofNullable(sagas);
+    }
+
+    @Override
+    public SqlChanges changes() {
+        return changes;
     }
 
     @Override

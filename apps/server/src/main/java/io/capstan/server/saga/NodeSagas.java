@@ -12,6 +12,7 @@ import io.capstan.core.trace.TraceContext;
 import io.capstan.kernel.memory.MemoryAccount;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.saga.engine.SagaEngine;
+import io.capstan.saga.engine.SagasForSql;
 import io.capstan.saga.engine.port.SagaPorts;
 import io.capstan.saga.engine.port.SqlSessions;
 import io.capstan.saga.http.AllowedHosts;
@@ -70,6 +71,7 @@ public final class NodeSagas implements NodeService {
                 new SagaEngine(
                         client, new SagaPorts(name, threads, http, asOwner(sql), access, memory));
         requests = new SagaRequests(engine, access);
+        sql.useSagas(new SagasForSql(engine));
     }
 
     private static SqlSessions asOwner(ClusterSessions sql) {

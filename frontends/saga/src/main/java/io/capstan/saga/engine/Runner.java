@@ -79,8 +79,8 @@ final class Runner {
         return turns;
     }
 
-    SagaRecord firstRecord(SagaPlan plan) {
-        return SagaRecord.of(plan, new Lease(id, plan.instance()), node, now());
+    SagaRecord firstRecord(SagaPlan plan, long holder) {
+        return SagaRecord.of(plan, new Lease(holder, plan.instance()), node, now());
     }
 
     Progress progress(StoredSaga saga) {

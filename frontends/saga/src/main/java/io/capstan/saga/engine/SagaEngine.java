@@ -10,13 +10,17 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.saga.engine.port.SagaPorts;
 import io.capstan.saga.engine.rules.Takeover;
+import io.capstan.saga.store.RunnerRows;
 import io.capstan.saga.store.SagaPage;
 import io.capstan.saga.store.SagaPlan;
 import io.capstan.saga.store.SagaReader;
 import io.capstan.saga.store.SagaRecord;
+import io.capstan.saga.store.SagaStore;
 import io.capstan.saga.store.SagaTable;
 import io.capstan.saga.store.StoredSaga;
+import io.capstan.sql.store.KvTransaction;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -62,11 +66,49 @@ public final class SagaEngine implements AutoCloseable {
         requireValid(plan);
         Optional<StoredSaga> existing = find(id).flatMap(_ -> runner.store().read(id));
         StoredSaga saga = existing.orElseGet(() -> create(plan));
+        requireSame(saga, plan);
+        return saga.record().status();
+    }
+
+    /// Like [#run], but the saga exists only if the transaction commits. Its first lease names a
+    /// runner that never lives. So any node takes it over within seconds, unless this one has run
+    /// the result after the commit.
+    Runnable runAtCommit(
+            KvTransaction transaction,
+            String owner,
+            String id,
+            SagaDefinition definition,
+            SagaValue.Fields input) {
+        var plan = new SagaPlan(id, runner.runtime().randomLong(), owner, definition, input);
+        requireRoom();
+        check(owner, id, definition, input);
+        table.createUnlessExists();
+        StoredSaga saga =
+                SagaStore.createIn(
+                        transaction,
+                        new StoredSaga(plan, runner.firstRecord(plan, plan.instance())));
+        requireSame(saga, plan);
+        long firstHolder = saga.plan().instance();
+        return () -> runner.turns().run(() -> adoptCommitted(id, firstHolder));
+    }
+
+    private void adoptCommitted(String id, long firstHolder) {
+        try {
+            if (runner.isFull() || find(id).isEmpty()) return;
+            runner.store()
+                    .takeOver(firstHolder, List.of(id), saga -> runner.takeover(saga).fromCommit())
+                    .forEach(runner::adopt);
+            new RunnerRows(table).removeIfIdle(firstHolder);
+        } catch (CapstanException _) {
+            // The watch of some node finds it.
+        }
+    }
+
+    private static void requireSame(StoredSaga saga, SagaPlan plan) {
         if (!saga.plan().isRepeatedBy(plan))
             throw CapstanException.refused(
                     ErrorCode.SAGA_EXISTS,
-                    "the id " + id + " belongs to another saga; choose another id");
-        return saga.record().status();
+                    "the id " + plan.id() + " belongs to another saga; choose another id");
     }
 
     /// Throws what [#run] would about the definition and its input, and changes nothing. A saga
@@ -89,7 +131,8 @@ public final class SagaEngine implements AutoCloseable {
         requireRoom();
         runner.steps().check(plan);
         table.createUnlessExists();
-        StoredSaga saga = runner.store().create(new StoredSaga(plan, runner.firstRecord(plan)));
+        StoredSaga saga =
+                runner.store().create(new StoredSaga(plan, runner.firstRecord(plan, runner.id())));
         if (saga.plan().instance() == plan.instance()) runner.adopt(saga);
         return saga;
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,7 +31,12 @@ public final class SagaFile {
     private final Optional<Integer> inputsLine;
 
     public static SagaFile parse(byte[] file) {
-        return new SagaFile(YamlValue.root(YamlParser.parse(FileText.decode(file))));
+        return parse(file, DEFAULT_DATABASE);
+    }
+
+    /// Its SQL steps use this database unless they name another.
+    public static SagaFile parse(byte[] file, String database) {
+        return new SagaFile(YamlValue.root(YamlParser.parse(FileText.decode(file))), database);
     }
 
     /// Reads a JSON object of inputs.
@@ -43,7 +49,7 @@ public final class SagaFile {
         }
     }
 
-    private SagaFile(YamlValue root) {
+    private SagaFile(YamlValue root, String database) {
         YamlFields fields =
                 root.fields("a saga", "name", "inputs", "deadline", "retry", "database", "steps");
         YamlValue name = fields.required("name");
@@ -58,7 +64,7 @@ public final class SagaFile {
                         fields.optional("deadline")
                                 .map(time -> time.check(() -> named.withDeadline(time.duration())))
                                 .orElse(named),
-                        fields.optional("database").map(YamlValue::text).orElse(DEFAULT_DATABASE),
+                        fields.optional("database").map(YamlValue::text).orElse(database),
                         fields.optional("retry"));
         definition = reader.read(fields.required("steps"));
         steps = reader.lines();
@@ -73,6 +79,16 @@ public final class SagaFile {
     /// The input of one run: the file's defaults, replaced by `values`, and these by `texts`, which
     /// are read as the file declares.
     public SagaValue.Fields input(SagaValue.Fields values, Map<String, String> texts) {
+        return input(values, texts, name -> "; add --input " + name + "=VALUE");
+    }
+
+    /// The same without a command line.
+    public SagaValue.Fields input(SagaValue.Fields values) {
+        return input(values, Map.of(), _ -> "");
+    }
+
+    private SagaValue.Fields input(
+            SagaValue.Fields values, Map<String, String> texts, UnaryOperator<String> advice) {
         Map<String, SagaValue> given = new TreeMap<>(values.fields());
         texts.forEach((name, text) ->
                 given.put(
@@ -84,11 +100,11 @@ public final class SagaFile {
         for (DeclaredInput input : declared.values()) {
             input.byDefault().ifPresent(value -> given.putIfAbsent(input.name(), value));
             SagaValue value = given.get(input.name());
-            if (value == null) throw missing(List.of(input.name()), input.line());
+            if (value == null) throw missing(List.of(input.name()), input.line(), advice);
             input.check(value);
         }
         SagaValue.Fields input = new SagaValue.Fields(given);
-        usesOfInputs().forEach(use -> requirePresent(use, input));
+        usesOfInputs().forEach(use -> requirePresent(use, input, advice));
         return input;
     }
 
@@ -126,21 +142,23 @@ public final class SagaFile {
                     "the saga has no input '" + name + "'; " + YamlFields.advice(name, known));
     }
 
-    private static void requirePresent(ActionReader.Use use, SagaValue input) {
+    private static void requirePresent(
+            ActionReader.Use use, SagaValue input, UnaryOperator<String> advice) {
         List<String> path = use.reference().path();
         SagaValue value = input;
         for (int i = 1; i < path.size(); i++) {
             List<String> sofar = path.subList(1, i + 1);
-            value = value.get(path.get(i)).orElseThrow(() -> missing(sofar, use.line()));
+            value = value.get(path.get(i)).orElseThrow(() -> missing(sofar, use.line(), advice));
         }
     }
 
-    private static MalformedFileException missing(List<String> path, int line) {
+    private static MalformedFileException missing(
+            List<String> path, int line, UnaryOperator<String> advice) {
         return new MalformedFileException(
                 line,
                 "the input "
                         + String.join(".", path)
                         + " is missing"
-                        + (path.size() == 1 ? "; add --input " + path.getFirst() + "=VALUE" : ""));
+                        + (path.size() == 1 ? advice.apply(path.getFirst()) : ""));
     }
 }

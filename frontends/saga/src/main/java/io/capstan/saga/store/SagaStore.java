@@ -3,8 +3,10 @@ package io.capstan.saga.store;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.saga.SagaAction;
+import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
+import io.capstan.sql.store.KvTransaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The transactions that change sagas.
 ///
@@ -41,6 +44,27 @@ public final class SagaStore {
             grantLease(transaction, table, record);
             return saga;
         });
+    }
+
+    /// The same within a transaction of SQL, at any isolation level. Nobody else may use the runner
+    /// of the saga's lease, because listing it would then conflict.
+    public static StoredSaga createIn(KvTransaction transaction, StoredSaga saga) {
+        SagaRecord record = saga.record();
+        List<@Nullable Bytes> found =
+                transaction.lockAll(
+                        SagaRows.TABLE,
+                        List.of(SagaKeys.plan(record.id()), SagaKeys.record(record.id())),
+                        KvTransaction.LockMode.EXCLUSIVE);
+        Bytes plan = found.getFirst();
+        Bytes stored = found.getLast();
+        if (plan != null && stored != null)
+            return new StoredSaga(StoredForms.PLAN.decode(plan), StoredForms.RECORD.decode(stored));
+        Map<Bytes, Bytes> rows = lastingRows(saga);
+        rows.put(SagaKeys.inIndex(SagaKeys.OPEN, record), owner(record));
+        rows.put(SagaKeys.runner(record.lease().runner()), Bytes.EMPTY);
+        rows.put(leaseKey(record), record.lease().value());
+        rows.forEach((key, value) -> transaction.put(SagaRows.TABLE, key, value));
+        return saga;
     }
 
     /// Replaces `before` by the saga's new record. Returns whether its writer still has the lease
@@ -155,10 +179,16 @@ public final class SagaStore {
     }
 
     private static void putLastingRows(Transaction transaction, Table table, StoredSaga saga) {
+        lastingRows(saga).forEach((key, value) -> transaction.put(table, key, value));
+    }
+
+    private static Map<Bytes, Bytes> lastingRows(StoredSaga saga) {
         SagaRecord record = saga.record();
-        transaction.put(table, SagaKeys.plan(record.id()), StoredForms.PLAN.encode(saga.plan()));
-        transaction.put(table, SagaKeys.record(record.id()), StoredForms.RECORD.encode(record));
-        transaction.put(table, SagaKeys.inIndex(SagaKeys.STARTED, record), owner(record));
+        Map<Bytes, Bytes> rows = new TreeMap<>();
+        rows.put(SagaKeys.plan(record.id()), StoredForms.PLAN.encode(saga.plan()));
+        rows.put(SagaKeys.record(record.id()), StoredForms.RECORD.encode(record));
+        rows.put(SagaKeys.inIndex(SagaKeys.STARTED, record), owner(record));
+        return rows;
     }
 
     static Bytes leaseKey(SagaRecord record) {

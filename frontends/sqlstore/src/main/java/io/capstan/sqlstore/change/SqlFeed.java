@@ -102,11 +102,7 @@ public final class SqlFeed implements AutoCloseable {
         SqlTableName name = SqlTableName.parse(table);
         List<SqlFeedCursor> positions = SqlFeedCursor.parseAll(cursor);
         SqlFeedCursor position = positions.getFirst();
-        CatalogFeed catalog =
-                openCatalog(
-                        client,
-                        database,
-                        positions.stream().map(SqlFeedCursor::oldestTime).reduce(HybridTime::min));
+        CatalogFeed catalog = openCatalog(client, database, oldestTime(positions));
         return closingOnFailure(
                 catalog,
                 () -> {
@@ -125,6 +121,45 @@ public final class SqlFeed implements AutoCloseable {
                     return new SqlFeed(
                             client, database, catalog, found, options, positions, wallMillis);
                 });
+    }
+
+    /// Follows the table with this oid, after a [#cursor] if there is one.
+    static SqlFeed ofOid(
+            CapstanClient client,
+            String database,
+            int oid,
+            List<SqlFeedCursor> positions,
+            FeedOptions options) {
+        CatalogFeed catalog =
+                openCatalog(client, database, oldestTime(positions).or(options::startTime));
+        return closingOnFailure(
+                catalog,
+                () -> {
+                    TableDefinition found =
+                            catalog.catalog()
+                                    .object(TableDefinition.class, oid)
+                                    .filter(table ->
+                                            positions.isEmpty()
+                                                    || table.storage().id()
+                                                            == positions.getFirst().storageId())
+                                    .orElseThrow(() ->
+                                            ended(
+                                                    positions.isEmpty()
+                                                            ? "the table is not committed yet"
+                                                            : "the cursor is of another table, or the table was truncated or rewritten"));
+                    return new SqlFeed(
+                            client,
+                            database,
+                            catalog,
+                            found,
+                            options,
+                            positions,
+                            client.runtime()::wallMillis);
+                });
+    }
+
+    private static Optional<HybridTime> oldestTime(List<SqlFeedCursor> positions) {
+        return positions.stream().map(SqlFeedCursor::oldestTime).reduce(HybridTime::min);
     }
 
     private SqlFeed(

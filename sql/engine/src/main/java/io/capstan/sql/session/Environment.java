@@ -1,6 +1,10 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.api.SqlChanges;
+import io.capstan.sql.api.SqlSagas;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.memory.SqlMemory;
+import java.util.Optional;
 
 /// Time and randomness for sessions. Many threads call it at once.
 public interface Environment {
@@ -14,5 +18,14 @@ public interface Environment {
     /// The budget that all sessions share.
     default SqlMemory memory() {
         return SqlMemory.UNLIMITED;
+    }
+
+    /// Empty without a cluster.
+    default Optional<SqlSagas> sagas() {
+        return Optional.empty();
+    }
+
+    default SqlChanges changes() {
+        throw SqlException.unsupported("a feed without a cluster");
     }
 }

@@ -36,6 +36,8 @@ final class SessionFunctions {
                 ActivityFunctions.register(registry.volatileResult());
                 ConnectionFunctions.register(registry);
                 NotificationCommands.register(registry);
+                SagaStarts.register(registry);
+                ChangeFunction.register(registry);
                 TextSearchFunctions.registerForSessions(registry);
                 SharedSnapshots.register(registry.volatileResult());
                 registerSequences(registry.volatileResult());
@@ -179,7 +181,7 @@ final class SessionFunctions {
         return values(call).context();
     }
 
-    private static SessionValues values(Arguments call) {
+    static SessionValues values(Arguments call) {
         return call.context().service(SessionValues.class);
     }
 }

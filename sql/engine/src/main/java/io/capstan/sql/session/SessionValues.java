@@ -3,6 +3,8 @@ package io.capstan.sql.session;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.api.SqlChanges;
+import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.binder.RoutineTypes;
 import io.capstan.sql.binder.StandardBody;
@@ -74,6 +76,16 @@ final class SessionValues
 
     SessionContext context() {
         return context;
+    }
+
+    SqlChanges changes() {
+        return environment.changes();
+    }
+
+    @Override
+    public Optional<SqlSagas> sagas() {
+        context.deadline().requireThread();
+        return environment.sagas();
     }
 
     int processId() {

@@ -42,6 +42,7 @@ final class TransactionState {
     private final List<NamedSavepoint> savepoints = new ArrayList<>();
     private final Cursors cursors;
     private final PastReads pastReads = new PastReads();
+    private final SagaStarts sagas = new SagaStarts();
     private final SessionNotifications notifications;
     private final PendingRoles roles;
     private TransactionStatus status = TransactionStatus.IDLE;
@@ -100,6 +101,10 @@ final class TransactionState {
 
     SessionNotifications notifications() {
         return notifications;
+    }
+
+    SagaStarts sagas() {
+        return sagas;
     }
 
     PastReads pastReads() {
@@ -199,6 +204,7 @@ final class TransactionState {
         SqlTransaction abandoned = started;
         started = null;
         if (abandoned != null) abandoned.rollback();
+        sagas.endTransaction(false);
     }
 
     /// After a failure the transaction is still to be rolled back, or its statement repeated.
@@ -329,5 +335,6 @@ final class TransactionState {
         advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
         settings.endTransaction(committed);
         statistics.endTransaction(committed);
+        sagas.endTransaction(committed);
     }
 }

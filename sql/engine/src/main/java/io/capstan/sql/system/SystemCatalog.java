@@ -54,6 +54,7 @@ public final class SystemCatalog {
         all.addAll(StatisticsViews.all());
         all.addAll(ProgressViews.all());
         all.addAll(StatementViews.all());
+        all.add(SagaView.table());
 
         // Text search
         all.addAll(SearchTables.all());

@@ -39,6 +39,7 @@ public final class SystemFunctions {
         SizeFunctions.register(registry.stable());
         InspectionFunctions.register(registry.stable());
         StatementViews.register(registry);
+        SagaView.register(registry);
         PartitionTables.register(registry.stable());
         PrivilegeFunctions.register(registry.stable());
     }

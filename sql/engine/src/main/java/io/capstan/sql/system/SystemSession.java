@@ -2,6 +2,7 @@ package io.capstan.sql.system;
 
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.ClusterActivity;
+import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.partition.PartitionText;
@@ -77,6 +78,8 @@ public interface SystemSession extends TypeContext {
     String user();
 
     ClusterActivity clusterActivity();
+
+    Optional<SqlSagas> sagas();
 
     SessionAccess access();
 

@@ -11,6 +11,7 @@ import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.ResolvedCall;
@@ -168,6 +169,8 @@ record FunctionBinder(ExpressionBinder binder) {
         if (function.volatility() == Volatility.VOLATILE) {
             binder.state().noteVolatileCall();
         }
+        if (function.definition().body() instanceof FunctionBody.Writing)
+            binder.state().noteRoutine(Volatility.VOLATILE);
         if (!function.definition().isBatchable())
             binder.state().noteCalls(CalledFunctions.UNBATCHABLE);
         return switch (use) {

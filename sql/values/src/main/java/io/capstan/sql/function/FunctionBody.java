@@ -23,6 +23,10 @@ public sealed interface FunctionBody {
         }
     }
 
+    /// It writes in the caller's transaction, as a volatile routine may.
+    @FunctionalInterface
+    interface Writing extends Scalar {}
+
     /// Gives a value for each row. It reads its arguments before it returns.
     @FunctionalInterface
     non-sealed interface SetReturning extends FunctionBody {

@@ -8,12 +8,18 @@ import io.capstan.gatewaysim.dynamo.Reply;
 import io.capstan.json.Json;
 import io.capstan.json.JsonText;
 import io.capstan.operatorsim.cluster.Cluster;
+import io.capstan.sql.api.SqlChanges;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlstore.change.SqlFeed;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.LongSupplier;
 
-/// Follows the feed of a SQL table, and continues from its cursor.
+/// Follows the feed of a SQL table, and continues from its cursor: through Java or through SQL.
 final class SqlFollower implements ChangeReader {
     private final Cluster cluster;
     private final String database;
@@ -28,6 +34,8 @@ final class SqlFollower implements ChangeReader {
 
     @Override
     public Optional<String> advance(SortedMap<Integer, Long> mirror) {
+        if (cluster.random.nextBoolean())
+            return cluster.call(process -> throughSql(process, mirror));
         return cluster.call(process -> {
             try (SqlFeed feed = open(process.client())) {
                 long end = cluster.threads.nowMillis() + KeyValueFollower.WAIT.toMillis();
@@ -41,6 +49,28 @@ final class SqlFollower implements ChangeReader {
                 return KeyValueFollower.endOf(error);
             }
         });
+    }
+
+    private Optional<String> throughSql(SqlProcess process, SortedMap<Integer, Long> mirror) {
+        var sql = new SqlConnection(process, database, 0, false, _ -> {});
+        try {
+            List<List<String>> rows =
+                    sql.execute(
+                                    "SELECT coalesce(change::text, cursor) FROM capstan_changes('"
+                                            + table
+                                            + "', $1)",
+                                    cursor.isEmpty() ? SqlChanges.SCAN : cursor)
+                            .rows();
+            for (List<String> row : rows.subList(0, rows.size() - 1))
+                apply(JsonText.parse(Bytes.utf8(row.getFirst())), mirror);
+            cursor = rows.getLast().getFirst();
+            return Optional.empty();
+        } catch (SqlException error) {
+            if (error.state() != SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE) throw error;
+            return Optional.of(error.getMessage());
+        } finally {
+            sql.close();
+        }
     }
 
     private SqlFeed open(CapstanClient client) {

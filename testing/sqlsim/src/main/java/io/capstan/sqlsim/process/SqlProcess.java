@@ -14,7 +14,9 @@ import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.api.SqlChanges;
 import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.execution.ScanProgramRunner;
 import io.capstan.sql.session.Engine;
@@ -23,6 +25,7 @@ import io.capstan.sql.store.WaitLimit;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.VersionCopies;
+import io.capstan.sqlstore.change.FeedPages;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +58,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private final ClusterStore store;
 
     private Consumer<Bytes> answers = _ -> {};
+    private Optional<SqlSagas> sagas = Optional.empty();
     private int sessions;
     private boolean ended;
 
@@ -192,6 +196,20 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     @Override
     public void received(NodeId from, Bytes frame) {
         if (isAlive()) answers.accept(frame);
+    }
+
+    public void useSagas(SqlSagas ofNode) {
+        sagas = Optional.of(ofNode);
+    }
+
+    @Override
+    public Optional<SqlSagas> sagas() {
+        return sagas;
+    }
+
+    @Override
+    public SqlChanges changes() {
+        return new FeedPages(client);
     }
 
     @Override

@@ -46,6 +46,7 @@ final class SagaLoad implements ClientLoad {
     private final SimulatedService service;
     private final SagaNodes nodes;
     private final SagaLaws laws;
+    private final OrderSagas orders;
     private final SortedMap<String, SagaDefinition> sagas = new TreeMap<>();
     private final Set<String> acknowledged = new TreeSet<>();
     private final Map<String, SagaStatus> ended = new TreeMap<>();
@@ -62,6 +63,7 @@ final class SagaLoad implements ClientLoad {
         service = new SimulatedService(run, random.stream("service"));
         nodes = new SagaNodes(run, random.stream("nodes"), service);
         laws = new SagaLaws(run);
+        orders = new OrderSagas(run, random.stream("orders"));
         // A saga counts as two transactions: its start, and a look at it.
         planned =
                 Math.ceilDiv(
@@ -93,6 +95,7 @@ final class SagaLoad implements ClientLoad {
     public void burst() {
         if (isOver()) return;
         for (int i = 0; i < SAGAS_PER_BURST; i++) startSaga("saga" + sagas.size());
+        request(false, orders::place);
         if (random.chance(BURSTS_WITH_PAUSE)) after(random.below(300 * MILLI), this::pauseEngine);
     }
 
@@ -222,7 +225,8 @@ final class SagaLoad implements ClientLoad {
                                         Long::sum));
         sagas.forEach((id, definition) ->
                 laws.judge(definition, Objects.requireNonNull(ended.get(id)), counters));
-        return node.engine().list(Optional.of(OWNER), true, Bytes.EMPTY, 1).sagas().isEmpty();
+        return orders.judge(node)
+                && node.engine().list(Optional.of(OWNER), true, Bytes.EMPTY, 1).sagas().isEmpty();
     }
 
     private List<List<String>> query(SagaNodes.Node node, String sql) {

@@ -6,6 +6,7 @@ import io.capstan.core.access.Permissions;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.saga.engine.SagaEngine;
+import io.capstan.saga.engine.SagasForSql;
 import io.capstan.saga.engine.port.HttpCaller;
 import io.capstan.saga.engine.port.SagaPorts;
 import io.capstan.sim.invariant.ViolationCollector;
@@ -75,6 +76,7 @@ final class SagaNodes {
                         process::open,
                         _ -> new Permissions(List.of(Grant.EVERYTHING)));
         var engine = new SagaEngine(process.client(), ports);
+        process.useSagas(new SagasForSql(engine));
         engine.start();
         return new Node(process, engine);
     }

@@ -33,6 +33,12 @@ public final class Takeover {
         before = stored.record();
     }
 
+    /// For a saga that a transaction of this node has just stored.
+    public SagaRecord fromCommit() {
+        takeLease();
+        return saga.record();
+    }
+
     public SagaRecord fromSilentRunner() {
         takeLease();
         saga.note(Kind.TAKEN_OVER, "from " + before.node());

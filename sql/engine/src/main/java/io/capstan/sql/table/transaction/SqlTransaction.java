@@ -479,6 +479,13 @@ public final class SqlTransaction {
                         keys.stream().map(key -> PartitionedKeys.stored(keyspace, key)).toList());
     }
 
+    /// For locks and writes of rows that belong to no SQL table.
+    public KvTransaction storeForOtherWrites() {
+        quorumWrites.noteOtherWrites();
+        dependencies.noteRowLock();
+        return store;
+    }
+
     public KvTransaction store() {
         return store;
     }

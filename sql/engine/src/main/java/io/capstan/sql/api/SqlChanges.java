@@ -1,0 +1,26 @@
+package io.capstan.sql.api;
+
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.WaitLimit;
+import java.util.List;
+import java.util.OptionalLong;
+
+/// The feeds of SQL's tables. Many threads call it at once.
+public interface SqlChanges {
+    /// In place of a cursor: start at the snapshot.
+    String NOW = "now";
+
+    /// The same, beginning with the rows of the snapshot.
+    String SCAN = "scan";
+
+    /// `snapshot` is an [exported one][KvTransaction#exportSnapshot]. Without changes up to it, the
+    /// call waits for one for `waitMillis`.
+    record Wanted(String database, int tableOid, String cursor, long snapshot, long waitMillis) {}
+
+    /// `changes` are JSON objects. `hasMore` says that some up to the snapshot may still be
+    /// missing.
+    record Page(List<String> changes, String cursor, OptionalLong resolved, boolean hasMore) {}
+
+    /// Checks no rights. Throws a `SqlException` or a `KvException`.
+    Page read(Wanted wanted, WaitLimit limit);
+}

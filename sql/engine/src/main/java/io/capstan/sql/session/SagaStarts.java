@@ -1,0 +1,68 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.format.Feature;
+import io.capstan.sql.api.SqlSagas;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionBody;
+import io.capstan.sql.function.FunctionRegistry;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The sagas that a transaction has started with `capstan_start_saga`. They are among its writes,
+/// so they exist exactly if it commits.
+final class SagaStarts {
+    /// A further one fails with 54000. Their bytes count as the transaction's writes.
+    private static final int MAX_SAGAS = 1_000;
+
+    private final Map<String, Runnable> afterCommit = new TreeMap<>();
+
+    /// A strict function would start nothing for a NULL, and let the transaction commit.
+    static void register(FunctionRegistry registry) {
+        FunctionBody.Writing body =
+                call -> SessionFunctions.context(call).state().sagas().start(call);
+        registry.volatileResult()
+                .acceptingNulls()
+                .scalar("capstan_start_saga(text, text, jsonb?) text", body);
+    }
+
+    private String start(Arguments call) {
+        SessionContext context = SessionFunctions.context(call);
+        if (Arrays.asList(call.all()).contains(null))
+            throw new SqlException(
+                    SqlState.NULL_VALUE_NOT_ALLOWED,
+                    "the id, definition and input of a saga cannot be NULL");
+        String id = call.text(0);
+        if (afterCommit.size() == MAX_SAGAS && !afterCommit.containsKey(id))
+            throw SqlErrors.of(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "a transaction can start at most %s sagas",
+                    MAX_SAGAS);
+        context.requireReadWrite("capstan_start_saga()");
+        context.requireUnrestricted("start a saga");
+        context.database().store().require(Feature.SAGAS, "a saga");
+        var saga =
+                new SqlSagas.Start(
+                        context.access().identity().role(),
+                        context.database().name(),
+                        id,
+                        call.text(1),
+                        call.has(2) ? call.formatted(2) : "{}");
+        afterCommit.put(
+                id,
+                SessionFunctions.values(call)
+                        .sagas()
+                        .orElseThrow(() -> SqlException.unsupported("a saga without a cluster"))
+                        .start(saga, context.transaction().storeForOtherWrites()));
+        context.access().audit("start saga " + id);
+        return id;
+    }
+
+    void endTransaction(boolean committed) {
+        if (committed) afterCommit.values().forEach(Runnable::run);
+        afterCommit.clear();
+    }
+}
