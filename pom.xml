@@ -47,6 +47,7 @@
     <module>testing/gatewaysim</module>
     <module>testing/operatorsim</module>
     <module>testing/verify</module>
+    <module>testing/junit</module>
     <module>testing/bench</module>
     <module>testing/mutation</module>
     <module>testing/acceptance</module>
@@ -132,6 +133,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-gatewaysim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-operatorsim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-junit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-verify</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-cli</artifactId><version>${project.version}</version></dependency>

@@ -12,6 +12,7 @@
   <artifactId>capstan-acceptance</artifactId>
   <name>Capstan acceptance: tests of the whole product, its architecture and its manual</name>
   <dependencies>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-junit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>${hikari.version}</version><scope>test</scope><exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version><scope>test</scope><exclusions><exclusion><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId></exclusion></exclusions></dependency>

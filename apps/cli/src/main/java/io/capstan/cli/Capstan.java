@@ -11,6 +11,7 @@ import io.capstan.cli.common.Version;
 import io.capstan.cli.config.ConfigCommand;
 import io.capstan.cli.directory.DirectoryCommand;
 import io.capstan.cli.doctor.DoctorCommand;
+import io.capstan.cli.fault.FaultCommand;
 import io.capstan.cli.feed.FeedCommand;
 import io.capstan.cli.help.CompletionCommand;
 import io.capstan.cli.help.HelpCommand;
@@ -186,6 +187,7 @@ public final class Capstan {
         verbs.put("txn", () -> TxnCommand.with(terminal));
         verbs.put("logs", () -> new LogsCommand(terminal));
         verbs.put("trace", () -> new TraceCommand(terminal));
+        verbs.put("fault", () -> new FaultCommand(terminal));
         verbs.put("sim", () -> SimCommand.with(terminal));
         verbs.put("check", CheckCommand::new);
         verbs.put("verify", () -> VerifyCommand.with(terminal, root()));

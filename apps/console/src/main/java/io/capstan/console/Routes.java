@@ -12,6 +12,7 @@ import io.capstan.console.cluster.NodeFigures;
 import io.capstan.console.cluster.RoundTrips;
 import io.capstan.console.cluster.ShardListPage;
 import io.capstan.console.fault.FaultChange;
+import io.capstan.console.fault.FaultRequest;
 import io.capstan.console.fault.NodeFaults;
 import io.capstan.console.http.EventFeed;
 import io.capstan.console.http.Json;
@@ -19,6 +20,7 @@ import io.capstan.console.http.RequestRefusedException;
 import io.capstan.console.keyspace.KeySpacePage;
 import io.capstan.console.keyspace.KeySpaces;
 import io.capstan.console.lab.FaultLab;
+import io.capstan.console.lab.FaultRequests;
 import io.capstan.console.saga.SagaPage;
 import io.capstan.console.table.LevelComparison;
 import io.capstan.console.table.RowRequests;
@@ -144,6 +146,9 @@ final class Routes implements AutoCloseable {
                 FAULTS,
                 TableGuarantees.Request.class,
                 (_, body) -> Map.of("text", lab.scenario(body.table())));
+        FaultRequests requests = new FaultRequests(lab, sampler, access);
+        post("fault", FAULTS, FaultRequest.class, (_, body) -> requests.run(body));
+        routes.put("/api/node/lab", new Route("GET", FAULTS, _ -> faults.describe()));
         post("node/faults", FAULTS, FaultChange.class, (_, body) -> faults.apply(body));
     }
 

@@ -3,8 +3,11 @@ package io.capstan.server;
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.server.admin.ConsoleHandler;
 import io.capstan.server.port.network.FaultyNetwork;
+import io.capstan.serving.cluster.GatewayKind;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -24,12 +27,18 @@ public final class RestartableNode implements AutoCloseable {
         STOPPED
     }
 
+    /// Where the node listens for the clients of other databases.
+    public record ClientPorts(
+            InetSocketAddress sql, SortedMap<GatewayKind, InetSocketAddress> gateways) {}
+
     private final Supplier<NodeRunner> launcher;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<NodeExcluded> excluded = new CompletableFuture<>();
     private volatile NodeRunner runner;
     private volatile State state = State.RUNNING;
     private volatile Optional<NodeRunner> stoppedRunner = Optional.empty();
+    private volatile Optional<NodeRunner> readyRunner = Optional.empty();
+    private volatile Optional<ClientPorts> ports = Optional.empty();
     private CompletableFuture<Void> resumed = new CompletableFuture<>();
     private Optional<ConsoleHandler> console = Optional.empty();
     private List<FaultyNetwork.LinkRule> linkRules = List.of();
@@ -57,6 +66,10 @@ public final class RestartableNode implements AutoCloseable {
         NodeRunner starting = runner;
         try {
             starting.awaitReady();
+            ports =
+                    Optional.of(
+                            new ClientPorts(starting.sqlAddress(), starting.gatewayAddresses()));
+            readyRunner = Optional.of(starting);
         } catch (CancellationException loopHasEnded) {
             if (!stoppedRunner.equals(Optional.of(starting))) throw loopHasEnded;
         }
@@ -65,6 +78,16 @@ public final class RestartableNode implements AutoCloseable {
     /// The present run of the node, or the last one if it is stopped.
     public NodeRunner runner() {
         return runner;
+    }
+
+    /// Whether the present run has opened its ports for clients.
+    public boolean isReady() {
+        return readyRunner.equals(Optional.of(runner));
+    }
+
+    /// The ports of the last run that became ready.
+    public Optional<ClientPorts> ports() {
+        return ports;
     }
 
     public State state() {

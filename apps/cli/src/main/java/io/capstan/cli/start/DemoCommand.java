@@ -127,6 +127,12 @@ public final class DemoCommand implements Callable<Integer> {
             description = "The hosts that the HTTP steps of sagas may call (default: none).")
     private @Nullable String sagaHosts;
 
+    @Option(
+            names = "--until-eof",
+            description =
+                    "Stop when standard input ends, as it does when the test suite that started the demo is killed.")
+    private boolean untilEof;
+
     private Optional<DemoSecurity> security = Optional.empty();
     private boolean ended;
 
@@ -165,6 +171,7 @@ public final class DemoCommand implements Callable<Integer> {
                 Runtime.getRuntime().halt(ExitCode.OK);
             });
             TerminationSignals.onSignal(shutdown::signalReceived);
+            if (untilEof) shutdown.beginAtEndOf(System.in);
             return run(cluster, folder, shutdown);
         } catch (PortFailure failure) {
             removeFolder(folder);
@@ -272,6 +279,7 @@ public final class DemoCommand implements Callable<Integer> {
         terminal.out().println("  ./capstan kv get hello" + server);
         terminal.out().println("  ./capstan kv put ann milk --table carts" + server);
         terminal.out().println("  ./capstan status" + server);
+        if (nodes > 1) terminal.out().println("  ./capstan fault cut n1" + server);
         if (regions > 1)
             terminal.out()
                     .println(

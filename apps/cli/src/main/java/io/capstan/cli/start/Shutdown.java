@@ -1,6 +1,9 @@
 package io.capstan.cli.start;
 
 import io.capstan.cli.common.ExitCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,25 @@ final class Shutdown {
         else if (signalled) Runtime.getRuntime().halt(ExitCode.FAILED);
         else Thread.ofPlatform().name("capstan-ending").start(() -> runAction(deed));
         signalled = true;
+    }
+
+    /// Treats the end of this input like a first signal.
+    void beginAtEndOf(InputStream input) {
+        Thread.ofPlatform()
+                .daemon()
+                .name("capstan-input")
+                .start(() -> {
+                    try {
+                        input.transferTo(OutputStream.nullOutputStream());
+                    } catch (IOException broken) {
+                        // Its writer has gone, too.
+                    }
+                    beginOnce();
+                });
+    }
+
+    private synchronized void beginOnce() {
+        if (!signalled) signalReceived();
     }
 
     private void runAction(Runnable deed) {

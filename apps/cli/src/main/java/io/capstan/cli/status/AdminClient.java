@@ -8,6 +8,7 @@ import io.capstan.client.net.ClientBuilder;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.client.net.security.CredentialsException;
+import io.capstan.console.access.RequestGuard;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
@@ -144,6 +145,15 @@ public final class AdminClient {
 
     public Optional<AdminResponse> post(Address admin, String page) {
         return send(request(admin, page).POST(HttpRequest.BodyPublishers.noBody()).build());
+    }
+
+    /// Posts JSON to a route of the console.
+    public Optional<AdminResponse> postToConsole(Address admin, String route, String json) {
+        return send(
+                request(admin, "/console/api/" + route)
+                        .header(RequestGuard.HEADER, "1")
+                        .POST(HttpRequest.BodyPublishers.ofString(json))
+                        .build());
     }
 
     private CapstanClient client(List<Address> contacts) {

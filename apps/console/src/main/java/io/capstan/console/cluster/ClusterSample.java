@@ -55,7 +55,7 @@ public record ClusterSample(
     }
 
     /// The cluster as the health rules see it.
-    ClusterReport report() {
+    public ClusterReport report() {
         return new ClusterReport("", nodes.stream().map(Node::reported).toList());
     }
 

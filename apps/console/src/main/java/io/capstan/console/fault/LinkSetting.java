@@ -12,7 +12,7 @@ public record LinkSetting(String from, String to, boolean cut, long delayMillis)
             throw RequestRefusedException.invalid("a link needs two different nodes");
         if (delayMillis < 0 || delayMillis > MAX_DELAY_MILLIS)
             throw RequestRefusedException.invalid(
-                    "delayMillis must be 0 to " + MAX_DELAY_MILLIS + ", not " + delayMillis);
+                    "a delay must be 0 to " + MAX_DELAY_MILLIS + " ms, not " + delayMillis);
     }
 
     boolean isFaulty() {

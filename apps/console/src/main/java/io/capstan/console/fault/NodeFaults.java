@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,10 +25,11 @@ public final class NodeFaults implements AutoCloseable {
 
     private final RestartableNode node;
     private final String name;
-    private final Duration healAfter;
+    private final Duration defaultHealAfter;
     private final Map<String, String> addresses = new TreeMap<>();
     private final Map<String, LinkSetting> linksByPeer = new TreeMap<>();
     private RestartableNode.State wantedState = RestartableNode.State.RUNNING;
+    private Future<?> enforced = CompletableFuture.completedFuture(null);
     private long healAtNanos;
     private @Nullable Future<?> healing;
 
@@ -39,7 +41,7 @@ public final class NodeFaults implements AutoCloseable {
     public NodeFaults(RestartableNode node, Duration healAfter) {
         this.node = node;
         this.name = node.runner().settings().host().name();
-        this.healAfter = healAfter;
+        this.defaultHealAfter = healAfter;
     }
 
     /// Returns before the change has taken effect.
@@ -58,7 +60,7 @@ public final class NodeFaults implements AutoCloseable {
         for (FaultChange.NodeSetting setting : change.nodes())
             if (setting.name().equals(name)) wantedState = setting.state();
         enforce();
-        restartCountdown();
+        restartCountdown(change.healAfterMillis().map(Duration::ofMillis).orElse(defaultHealAfter));
         return report();
     }
 
@@ -84,13 +86,14 @@ public final class NodeFaults implements AutoCloseable {
                                         link.cut(),
                                         link.delayMillis() * 1_000_000))
                         .toList();
-        worker.execute(() -> {
-            node.setLinkRules(rules);
-            node.changeTo(state);
-        });
+        enforced =
+                worker.submit(() -> {
+                    node.setLinkRules(rules);
+                    node.changeTo(state);
+                });
     }
 
-    private void restartCountdown() {
+    private void restartCountdown(Duration healAfter) {
         if (healing != null) healing.cancel(false);
         if (!hasFaults()) return;
         healAtNanos = System.nanoTime() + healAfter.toNanos();
@@ -107,6 +110,11 @@ public final class NodeFaults implements AutoCloseable {
         long healsInMillis =
                 hasFaults() ? Math.max(1, (healAtNanos - System.nanoTime()) / 1_000_000) : 0;
         return new Report(wantedState, List.copyOf(linksByPeer.values()), healsInMillis);
+    }
+
+    public synchronized LabNode describe() {
+        boolean isStarting = wantedState == RestartableNode.State.RUNNING && !node.isReady();
+        return LabNode.of(node, report(), enforced.isDone() && !isStarting);
     }
 
     @Override

@@ -100,7 +100,7 @@ public final class FaultLab implements EventFeed.Source {
         }
     }
 
-    private static void requireNoObstacle(ClusterSample sample) {
+    static void requireNoObstacle(ClusterSample sample) {
         String obstacle = obstacle(sample);
         if (!obstacle.isEmpty()) throw RequestRefusedException.forbidden(obstacle);
     }

@@ -182,7 +182,9 @@ public final class LocalCluster implements AutoCloseable {
                         listen,
                         admin,
                         PostgresSettings.onLoopback(LocalPorts.sqlOf(listen.getPort())),
-                        plan.hasGateways() ? gateways(listen.getPort()) : GatewaySettings.NONE,
+                        plan.hasGateways()
+                                ? gateways(entry, listen.getPort())
+                                : GatewaySettings.NONE,
                         plan.folder().resolve(entry.name()),
                         plan.heldDisk(),
                         plan.loops(),
@@ -197,10 +199,14 @@ public final class LocalCluster implements AutoCloseable {
                 certificates);
     }
 
-    private static GatewaySettings gateways(int nativePort) {
+    /// A restarted node takes the ports that it had, so that its clients find it again.
+    private GatewaySettings gateways(NodeEntry entry, int nativePort) {
         SortedMap<GatewayKind, InetSocketAddress> ports = new TreeMap<>();
         for (GatewayKind kind : GatewayKind.values())
             ports.put(kind, Addresses.loopback(LocalPorts.gatewayOf(kind, nativePort)));
+        Optional.ofNullable(nodes.get(entry.id()))
+                .flatMap(RestartableNode::ports)
+                .ifPresent(earlier -> ports.putAll(earlier.gateways()));
         return GatewaySettings.onLoopback(ports);
     }
 

@@ -60,6 +60,7 @@ abstract class RouteCases {
         try {
             for (String route :
                     List.of(
+                            "fault",
                             "lab/events",
                             "lab/faults",
                             "lab/reset",

@@ -57,20 +57,23 @@ public final class NodeProcess implements AutoCloseable {
         return new NodeProcess(builder(words, errors).start(), errors, awaited);
     }
 
+    /// The words that run `capstan` from this class path.
+    static List<String> launcher() {
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx256m",
+                "-Dcapstan.shortLived=true",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.capstan.cli.Capstan");
+    }
+
     private static ProcessBuilder builder(List<String> words, Path errors) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-XX:TieredStopAtLevel=1",
-                                "-XX:+UseSerialGC",
-                                "-Xmx256m",
-                                "-Dcapstan.shortLived=true",
-                                "--enable-native-access=ALL-UNNAMED",
-                                "--sun-misc-unsafe-memory-access=allow",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                "io.capstan.cli.Capstan"));
+        List<String> command = new ArrayList<>(launcher());
         command.addAll(words);
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()));

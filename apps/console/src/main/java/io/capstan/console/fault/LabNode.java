@@ -1,0 +1,46 @@
+package io.capstan.console.fault;
+
+import io.capstan.node.host.HostOptions;
+import io.capstan.server.Addresses;
+import io.capstan.server.RestartableNode;
+import io.capstan.serving.cluster.GatewayKind;
+
+/// A node as a test sees it: where its clients connect, and its faults. A region or address that it
+/// does not have is empty.
+///
+/// `settled`: whether the last change has taken effect.
+public record LabNode(
+        String name,
+        String region,
+        String address,
+        String sql,
+        String cql,
+        String dynamodb,
+        String etcd,
+        NodeFaults.Report faults,
+        boolean settled) {
+    static LabNode of(RestartableNode node, NodeFaults.Report faults, boolean settled) {
+        HostOptions host = node.runner().settings().host();
+        return new LabNode(
+                host.name(),
+                host.locality().region(),
+                host.address(),
+                node.ports().map(ports -> Addresses.print(ports.sql())).orElse(""),
+                gateway(node, GatewayKind.CQL),
+                gateway(node, GatewayKind.DYNAMODB),
+                gateway(node, GatewayKind.ETCD),
+                faults,
+                settled);
+    }
+
+    private static String gateway(RestartableNode node, GatewayKind kind) {
+        return node.ports()
+                .map(ports -> ports.gateways().get(kind))
+                .map(Addresses::print)
+                .orElse("");
+    }
+
+    boolean isCutFrom(String peer) {
+        return faults.links().stream().anyMatch(link -> link.cut() && link.to().equals(peer));
+    }
+}
