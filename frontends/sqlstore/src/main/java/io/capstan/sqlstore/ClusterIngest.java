@@ -6,12 +6,15 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
+import java.util.List;
 
 /// A load that reaches the shards in blocks.
 final class ClusterIngest implements KvIngest {
@@ -25,15 +28,28 @@ final class ClusterIngest implements KvIngest {
 
     ClusterIngest(CapstanClient client, Keyspaces keyspaces, String keyspace, WaitLimit limit) {
         this.keyspaces = keyspaces;
-        Table table = keyspaces.call(() -> keyspaces.table(keyspace)).withDeadline(BLOCK_DEADLINE);
+        Table found = keyspaces.call(() -> keyspaces.table(keyspace));
+        Table table =
+                found.policy().has(Trait.ONE_ORDER)
+                        ? found.withDeadline(BLOCK_DEADLINE)
+                        : found.withReplicas(ReplicaCount.ALL);
+        boolean hasTransactions = table.policy().has(Trait.TRANSACTIONS);
         blocks =
                 new BlockWriter(
                         client,
                         table,
                         block ->
                                 table.command(
-                                        new Command.EvaluatedWrite(Requests.UNNUMBERED, block)),
+                                        hasTransactions
+                                                ? new Command.EvaluatedWrite(
+                                                        Requests.UNNUMBERED, block)
+                                                : Requests.operation(List.of(), block)),
                         limit::check);
+    }
+
+    @Override
+    public void delete(Bytes key) {
+        run(() -> blocks.add(new Mutation.Delete(key)));
     }
 
     @Override
@@ -55,7 +71,7 @@ final class ClusterIngest implements KvIngest {
                 if (!failure.isUnknown()) throw failure;
                 throw new KvException(
                         KvException.Kind.UNAVAILABLE,
-                        "a shard has not acknowledged rows of the load for a minute; run the"
+                        "a shard has not acknowledged rows of the load in time; run the"
                                 + " transaction again");
             }
         });

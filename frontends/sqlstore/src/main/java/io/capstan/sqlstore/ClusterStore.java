@@ -30,6 +30,7 @@ import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.sql.notification.Inbox;
 import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvIngest;
@@ -62,6 +63,7 @@ public final class ClusterStore implements KvDatabase {
     private final Runnable onWrite;
     private final HeldVersions heldVersions;
     private final RowUpdates updates;
+    private final ClusterConversions conversions;
     private final LockModes lockModes;
     private final NodeLocks nodeLocks;
     private final NotificationFeeds notifications;
@@ -89,6 +91,7 @@ public final class ClusterStore implements KvDatabase {
         this.onWrite = onWrite;
         updates = new RowUpdates(this, client.runtime());
         notifications = new NotificationFeeds(client);
+        conversions = new ClusterConversions(client, keyspaces);
         lockModes = new LockModes(client, keyspaces);
         nodeLocks = new NodeLocks(client);
         outages = new RecentOutages(client.runtime());
@@ -249,6 +252,11 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public KvSubscription subscribe(String keyspace, Inbox inbox, WaitLimit limit) {
         return keyspaces.call(() -> notifications.subscribe(keyspace, inbox, limit));
+    }
+
+    @Override
+    public KvConversions conversions() {
+        return conversions;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.capstan.core.access.Privilege;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -113,6 +114,9 @@ final class RequestRules {
             case Command command
                     when target().equals(TableId.SYSTEM) && VersionHold.isChangeOfHolds(command) ->
                     command.writes().forEach(this::changeHold);
+            case Command command
+                    when target().equals(TableId.SYSTEM) && TableFence.isChange(command) ->
+                    require(Grant.EVERYTHING);
             case Command command -> command(table(target()), command);
             case CommitRequest commit -> commit(commit);
             case AdminOperation operation -> administer(operation);

@@ -13,6 +13,7 @@ import io.capstan.core.id.TableId;
 /// | `table_commit_wait/` name | empty; the row exists if the table has `commit_wait=on` |
 /// | `table_policy/` id in eight bytes | the table's latest [io.capstan.core.policy.PolicyChange] |
 /// | `table_copy/` id in eight bytes | the table's latest [TableCopy] |
+/// | `table_fence/` id in eight bytes | the table's [TableFence] |
 /// | `confirmed/` node id in eight bytes | [ConfirmedSteps] |
 /// | `shard/` id in eight bytes | a [io.capstan.core.shard.ShardDescriptor] |
 /// | `epoch/` shard id in eight bytes | its leader and the replicas in sync, in its protocol's form |

@@ -25,6 +25,11 @@ public record ConfirmedSteps(Bytes value) {
         public static Step of(TableCopy copy) {
             return new Step(copy.source().id(), -copy.step());
         }
+
+        /// Its number is far below that of any copy.
+        public static Step of(TableFence fence) {
+            return new Step(fence.table(), Long.MIN_VALUE + fence.step());
+        }
     }
 
     @Internal

@@ -146,6 +146,9 @@ public enum Feature {
     /// The row by which schema changes of SQL's tables run side by side. An older node would not
     /// wait for them.
     PARALLEL_SCHEMA_CHANGES(14),
+    /// The rows that stop a table without transactions while SQL converts it. An older node would
+    /// go on writing it.
+    TABLE_FENCES(14),
 
     /// Removals of nodes that start moves and can be paused, and the jobs of front ends. An older
     /// node would fail those moves, and ignore a pause.

@@ -12,6 +12,7 @@ import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
@@ -444,6 +445,8 @@ public final class Catalog {
                 if (!copies.put(TableCopy.decode(value))) return false;
                 updateHidden();
             }
+            if (key.startsWith(TableFence.PREFIX) && !copies.put(TableFence.decode(value)))
+                return false;
             if (CatalogKeys.isTable(key)) putTable(TableEntryCodec.INSTANCE.decode(value));
             if (CatalogKeys.isNode(key)) putNode(NodeEntryCodec.INSTANCE.decode(value));
             if (CatalogKeys.isJob(key)) putJob(JobEntryCodec.INSTANCE.decode(value));
@@ -520,7 +523,7 @@ public final class Catalog {
     }
 
     private boolean removeRow(Bytes key) {
-        if (CatalogKeys.isRemovedNode(key)) return false;
+        if (CatalogKeys.isRemovedNode(key) || key.startsWith(TableFence.PREFIX)) return false;
         if (CatalogKeys.isPolicyChange(key)) {
             TableId table = new TableId(key.longAt(CatalogKeys.POLICY_CHANGES.length()));
             // The row goes only after its table; an older state of the system table may lack it.

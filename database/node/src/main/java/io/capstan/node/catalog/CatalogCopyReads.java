@@ -1,6 +1,7 @@
 package io.capstan.node.catalog;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.NodeId;
@@ -20,18 +21,27 @@ import java.util.function.Predicate;
 /// Answers reads of the system table at `eventual` from this node's [Catalog] while no voter of the
 /// system group is alive. Otherwise a client could not find a table whose last replica is here. The
 /// rows have no versions.
+///
+/// A [TableFence] is always read here: its reader must know every step that this node has
+/// confirmed.
 public record CatalogCopyReads(Catalog catalog, Predicate<NodeId> alive) {
 
     /// Empty if the request must go to a replica.
     public Optional<Outcome> answer(Request request) {
         if (!request.table().equals(TableId.SYSTEM)
                 || !(request.level() instanceof Consistency.Eventual)
-                || catalog.version() == 0
-                || hasLiveVoter(catalog.shard(ShardId.SYSTEM).orElseThrow()))
+                || (!readsFences(request)
+                        && (catalog.version() == 0
+                                || hasLiveVoter(catalog.shard(ShardId.SYSTEM).orElseThrow()))))
             return Optional.empty();
         if (request.operation() instanceof Query.Get get) return done(get(get));
         if (request.operation() instanceof Query.Scan scan) return done(scan(scan));
         return Optional.empty();
+    }
+
+    private static boolean readsFences(Request request) {
+        return request.operation() instanceof Query.Scan scan
+                && scan.from().startsWith(TableFence.PREFIX);
     }
 
     private boolean hasLiveVoter(ShardDescriptor group) {

@@ -1,15 +1,18 @@
 package io.capstan.node.catalog;
 
+import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.TableCopy;
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.id.TableId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/// The rows of a [Catalog] that describe online copies.
+/// The rows of a [Catalog] that describe online copies, and the fences of SQL's conversions.
 ///
 /// Invariant: the row of a table never returns to an earlier step, so neither an older state of the
 /// system table nor a restart lifts a fence.
@@ -17,9 +20,48 @@ public final class TableCopies {
 
     private final SortedMap<TableId, TableCopy> bySource = new TreeMap<>();
     private final SortedMap<TableId, TableCopy> byTarget = new TreeMap<>();
+    private final SortedMap<TableId, TableFence> fences = new TreeMap<>();
 
     public boolean isEmpty() {
-        return bySource.isEmpty();
+        return bySource.isEmpty() && fences.isEmpty();
+    }
+
+    public TableFence.Stage fenceOf(TableId table) {
+        TableFence fence = fences.get(table);
+        return fence == null ? TableFence.Stage.OPEN : fence.stage();
+    }
+
+    /// Whether a feed needs the deletions of a leaderless table, however long it takes.
+    public boolean needDeletionsOf(TableId table) {
+        return runningFrom(table).isPresent() || fenceOf(table).isRunning();
+    }
+
+    /// The steps that a node confirms once it has them on disk.
+    public List<ConfirmedSteps.Step> stepsToStore() {
+        return steps(
+                running().stream()
+                        .filter(copy ->
+                                copy.stage() == TableCopy.Stage.COPYING && copy.keepsDeletions()),
+                false);
+    }
+
+    /// Those for which it must also drain its replicas.
+    public List<ConfirmedSteps.Step> stepsToDrain() {
+        return steps(fenced().stream(), true);
+    }
+
+    private List<ConfirmedSteps.Step> steps(Stream<TableCopy> copies, boolean stopWrites) {
+        return Stream.concat(
+                        copies.map(ConfirmedSteps.Step::of),
+                        fences.values().stream()
+                                .filter(fence ->
+                                        fence.stage().isRunning()
+                                                && fence.stage()
+                                                                .includes(
+                                                                        TableFence.Stage.NO_WRITES)
+                                                        == stopWrites)
+                                .map(ConfirmedSteps.Step::of))
+                .toList();
     }
 
     /// The latest copy that was made of the table.
@@ -65,6 +107,14 @@ public final class TableCopies {
         remove(copy.source().id());
         bySource.put(copy.source().id(), copy);
         byTarget.put(copy.target().id(), copy);
+        return true;
+    }
+
+    /// Returns false if a later step is known.
+    boolean put(TableFence fence) {
+        TableFence known = fences.get(fence.table());
+        if (known != null && known.step() > fence.step()) return false;
+        fences.put(fence.table(), fence);
         return true;
     }
 

@@ -6,6 +6,7 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
@@ -69,6 +70,7 @@ record CopyStart(
         read.addAll(
                 List.of(
                         CatalogKeys.policyChange(table.id()),
+                        TableFence.key(table.id()),
                         Placement.key(table.id()),
                         CatalogKeys.NEXT_JOB));
         var rules = new CopyRules(Protocols.REGISTRY, table.name(), table.policy());
@@ -139,6 +141,11 @@ record CopyStart(
     }
 
     private Optional<String> busyReason(TableEntry table) {
+        if (catalog.copies().fenceOf(table.id()) != TableFence.Stage.OPEN)
+            return Optional.of(
+                    "ALTER TABLE is converting table '"
+                            + table.name()
+                            + "'; wait until that is done");
         if (catalog.policyChange(table.id()).filter(PolicyChange::isRunning).isPresent())
             return Optional.of(
                     "table '"

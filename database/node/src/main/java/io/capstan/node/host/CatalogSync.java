@@ -28,6 +28,7 @@ import io.capstan.node.replica.ReplicaFences;
 import io.capstan.node.replica.ReplicaPolicies;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -146,15 +147,12 @@ final class CatalogSync implements HostPart {
             events.followEpochs();
             for (ReplicaSlot<?> slot : policies.follow(nowNanos))
                 events.restart(slot, "its table's policy changes");
+            List<ConfirmedSteps.Step> before = runningSteps;
             runningSteps =
-                    steps(
-                            catalog.runningPolicyChanges().stream(),
-                            catalog.copies().running().stream()
-                                    .filter(copy ->
-                                            copy.stage() == TableCopy.Stage.FENCED
-                                                    || copy.keepsDeletions()));
+                    steps(catalog.runningPolicyChanges().stream(), catalog.copies().stepsToDrain());
             // Writers wait until the fence is on disk.
-            if (fences.follow(now)) saveAtNanos = nowNanos;
+            if (fences.follow(now) || !before.containsAll(catalog.copies().stepsToStore()))
+                saveAtNanos = nowNanos;
             if (runningSteps.isEmpty()) actors.catalogPublisher.completed(List.of());
         }
         if (!runningSteps.isEmpty()) confirmSteps(now);
@@ -178,19 +176,19 @@ final class CatalogSync implements HostPart {
         List<ConfirmedSteps.Step> completed =
                 steps(
                         catalog.runningPolicyChanges().stream().filter(policies::hasCompleted),
-                        Stream.concat(
-                                fences.drained(now, requests.ofReplicas()).stream(),
-                                catalog.copies().running().stream()
-                                        .filter(copy -> copy.stage() == TableCopy.Stage.COPYING)));
+                        fences.drained(now, requests.ofReplicas()));
         events.publishCatalog(
                 actors.catalogPublisher.completed(
                         completed.stream().filter(durableSteps::contains).toList()));
     }
 
-    private static List<ConfirmedSteps.Step> steps(
-            Stream<PolicyChange> changes, Stream<TableCopy> copies) {
-        return Stream.concat(
-                        changes.map(ConfirmedSteps.Step::of), copies.map(ConfirmedSteps.Step::of))
+    private List<ConfirmedSteps.Step> steps(
+            Stream<PolicyChange> changes, Collection<ConfirmedSteps.Step> ofFences) {
+        return Stream.of(
+                        changes.map(ConfirmedSteps.Step::of),
+                        ofFences.stream(),
+                        catalog.copies().stepsToStore().stream())
+                .flatMap(steps -> steps)
                 .toList();
     }
 

@@ -1,6 +1,6 @@
 package io.capstan.node.replica;
 
-import io.capstan.core.catalog.TableCopy;
+import io.capstan.core.catalog.ConfirmedSteps.Step;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
@@ -44,9 +44,9 @@ public final class ReplicaFences {
     private final Replicas replicas;
 
     /// Since when each fence is known here.
-    private final Map<TableCopy, HybridTime> fences = new LinkedHashMap<>();
+    private final Map<Step, HybridTime> fences = new LinkedHashMap<>();
 
-    private final Set<TableCopy> drained = new LinkedHashSet<>();
+    private final Set<Step> drained = new LinkedHashSet<>();
     private long nextCheckNanos = Long.MAX_VALUE;
 
     public ReplicaFences(NodeId self, Catalog catalog, Replicas replicas) {
@@ -57,21 +57,21 @@ public final class ReplicaFences {
 
     /// Call it when the catalog has changed. Returns whether there is a new fence.
     public boolean follow(CurrentTime now) {
-        List<TableCopy> fenced = catalog.copies().fenced();
+        List<Step> fenced = catalog.copies().stepsToDrain();
         fences.keySet().retainAll(fenced);
         drained.retainAll(fenced);
         boolean isNew = !fences.keySet().containsAll(fenced);
-        for (TableCopy copy : fenced) fences.putIfAbsent(copy, now.hybrid());
+        for (Step step : fenced) fences.putIfAbsent(step, now.hybrid());
         if (isNew) nextCheckNanos = now.monotonicNanos();
         return isNew;
     }
 
     /// The fences that need nothing more of this node's replicas.
-    public Set<TableCopy> drained(CurrentTime now, ReplicaSlot.OutcomeReceiver outcomes) {
+    public Set<Step> drained(CurrentTime now, ReplicaSlot.OutcomeReceiver outcomes) {
         boolean asks = now.monotonicNanos() >= nextCheckNanos;
-        fences.forEach((copy, since) -> {
-            if (!drained.contains(copy) && drain(copy, since, now, asks, outcomes))
-                drained.add(copy);
+        fences.forEach((step, since) -> {
+            if (!drained.contains(step) && drain(step, since, now, asks, outcomes))
+                drained.add(step);
         });
         if (asks)
             nextCheckNanos =
@@ -86,13 +86,13 @@ public final class ReplicaFences {
     }
 
     private boolean drain(
-            TableCopy copy,
+            Step step,
             HybridTime since,
             CurrentTime now,
             boolean asks,
             ReplicaSlot.OutcomeReceiver outcomes) {
         boolean isDrained = true;
-        for (ShardDescriptor shard : catalog.shardsOf(copy.source().id()).values()) {
+        for (ShardDescriptor shard : catalog.shardsOf(step.table()).values()) {
             ReplicaSlot<?> slot = replicas.running(shard.shard());
             if (slot == null) {
                 isDrained &= shard.replicaOn(self).isEmpty();
@@ -102,7 +102,7 @@ public final class ReplicaFences {
             isDrained &= endRequests(slot, isLate, outcomes) && isAtRest(slot, since);
             if (asks) slot.actor.offer(new ActorInput.TimerFired<>(Timer.EXCHANGE));
         }
-        return isDrained && catalog.hasAllShards(copy.source().id());
+        return isDrained && catalog.hasAllShards(step.table());
     }
 
     /// Returns whether no request for rows waits any more. The step of a commit always gets its

@@ -2,6 +2,7 @@ package io.capstan.node.router;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableCopy;
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
@@ -33,6 +34,8 @@ import java.util.Optional;
 /// | copying | serves | only the copy writes |
 /// | fenced | rows wait; transactions that are prepared still end, and feeds go on | the same |
 /// | switched | refuses everything | serves, but not the time before it was complete |
+///
+/// It also applies a [TableFence].
 public record CopyGate(Catalog catalog) {
 
     /// With a read of no rows, a feed proves its time.
@@ -88,6 +91,7 @@ public record CopyGate(Catalog catalog) {
         return operation instanceof Query.Get
                 || ProgramCall.of(operation) != null
                 || operation instanceof Query.Scan
+                || operation instanceof Query.Slice
                 || operation instanceof TransactionCommand.Stage
                 || (operation instanceof TransactionQuery.Read read
                         && !read.target().equals(NO_ROWS))
@@ -98,6 +102,7 @@ public record CopyGate(Catalog catalog) {
 
     private Optional<Outcome.Refused> ofSource(TableId table, Operation operation) {
         return replaced(table)
+                .or(() -> ofFence(table, operation))
                 .or(() ->
                         catalog.copies()
                                 .from(table)
@@ -105,6 +110,22 @@ public record CopyGate(Catalog catalog) {
                                         copy.stage() == TableCopy.Stage.FENCED
                                                 && usesRows(operation))
                                 .map(copy -> switching(copy, operation)));
+    }
+
+    private Optional<Outcome.Refused> ofFence(TableId table, Operation operation) {
+        TableFence.Stage stage = catalog.copies().fenceOf(table);
+        if (!stage.includes(
+                        operation instanceof Query
+                                ? TableFence.Stage.CLOSED
+                                : TableFence.Stage.NO_WRITES)
+                || !usesRows(operation)) return Optional.empty();
+        return stage == TableFence.Stage.REPLACED || catalog.table(table).isEmpty()
+                ? Refusal.refused(
+                        ErrorCode.UNKNOWN_TABLE,
+                        "ALTER TABLE has given the table another policy; run the transaction again")
+                : Refusal.refused(
+                        ErrorCode.SHARD_MOVED,
+                        "ALTER TABLE is switching the table to another policy; retry");
     }
 
     private static Optional<Outcome.Refused> ofTarget(TableCopy copy, Request request) {

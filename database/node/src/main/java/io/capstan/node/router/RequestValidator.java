@@ -2,6 +2,7 @@ package io.capstan.node.router;
 
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
@@ -62,6 +63,8 @@ public final class RequestValidator {
         if (request.operation() instanceof Command command
                 && writesSystemTable(request)
                 && !changesHolds(request, command)
+                && !(TableFence.isChange(command)
+                        && catalog.wantedVersion() >= Feature.TABLE_FENCES.since())
                 && !(GatewayAddresses.isChange(command)
                         && catalog.clusterVersion() >= Feature.GATEWAYS.since()))
             return Refusal.refused(

@@ -69,6 +69,8 @@ public interface KvDatabase {
 
     KvShards shards();
 
+    KvConversions conversions();
+
     /// Reads a row outside transactions; null if it is absent.
     @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level);
 
@@ -86,7 +88,7 @@ public interface KvDatabase {
     /// the order of their timestamps, and perhaps some earlier ones.
     KvSubscription subscribe(String keyspace, Inbox inbox, WaitLimit limit);
 
-    /// Starts a load of a transactional keyspace.
+    /// Starts a load. Where replicas have no leader, all of them get each row.
     KvIngest ingest(String keyspace, WaitLimit limit);
 
     /// Writes `value` if the row has the value `expected`, and returns whether it did. Null stands

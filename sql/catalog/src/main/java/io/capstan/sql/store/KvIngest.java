@@ -3,11 +3,13 @@ package io.capstan.sql.store;
 import io.capstan.core.Bytes;
 
 /// Writes many rows of one keyspace outside transactions, without locks, and without waiting for
-/// each. Both methods can throw [KvException]; any of the rows may then still be written.
+/// each. All methods can throw [KvException]; any of the rows may then still be written.
 public interface KvIngest {
 
-    /// Takes each key at most once. Ascending keys are the fastest.
+    /// Takes each key at most once between two flushes. Ascending keys are the fastest.
     void put(Bytes key, Bytes value);
+
+    void delete(Bytes key);
 
     /// Returns when all rows are written. None of them is written again afterwards.
     void flush();

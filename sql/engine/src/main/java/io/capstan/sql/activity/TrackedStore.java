@@ -10,6 +10,7 @@ import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.notification.Inbox;
 import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
@@ -126,6 +127,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     @Override
     public void delete(String keyspace, Bytes key, @Nullable Consistency level) {
         store.delete(keyspace, key, level);
+    }
+
+    @Override
+    public KvConversions conversions() {
+        return store.conversions();
     }
 
     @Override

@@ -47,6 +47,7 @@ public final class MemoryKvDatabase implements KvDatabase {
     final MemoryLocks locks = new MemoryLocks(this);
     private int clusterVersion = Integer.MAX_VALUE;
     private final MemoryShards shards = new MemoryShards(this);
+    private final MemoryConversions conversions = new MemoryConversions(this);
     private final Map<String, Content> keyspaces = new TreeMap<>();
     private final Map<String, TablePolicy> policies = new TreeMap<>();
     private final Deque<Runnable> beforeCommits = new ArrayDeque<>();
@@ -261,12 +262,22 @@ public final class MemoryKvDatabase implements KvDatabase {
 
     /// Writes as late as it may.
     @Override
+    public MemoryConversions conversions() {
+        return conversions;
+    }
+
+    @Override
     public KvIngest ingest(String keyspace, WaitLimit limit) {
         Map<Bytes, Bytes> pending = new TreeMap<>();
         return new KvIngest() {
             @Override
             public void put(Bytes key, Bytes value) {
                 Invariant.check(pending.put(key, value) == null, "%s is loaded twice", key);
+            }
+
+            @Override
+            public void delete(Bytes key) {
+                MemoryKvDatabase.this.delete(keyspace, key, null);
             }
 
             @Override
