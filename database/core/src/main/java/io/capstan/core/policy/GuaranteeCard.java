@@ -11,17 +11,22 @@ import java.util.Locale;
 public final class GuaranteeCard {
     private GuaranteeCard() {}
 
-    /// The card as text, without a newline at the end.
+    /// The card as text, without a newline at the end. The table of a [Frontend] gets the card of that protocol.
     public static String format(String table, Guarantees guarantees) {
-        CardText text = guarantees.rules().card(guarantees);
+        TablePolicy policy = guarantees.policy();
+return Frontend.of(table, policy).map(frontend -> frontend.card(guarantees).format(table))
+ .orElseGet(() -> format(table, policy, guarantees.rules().card(guarantees), FeedSupport.cardText(policy)));
+}
+
+static String format(String table, TablePolicy policy, CardText text, String feed) {
         List<String> lines = new ArrayList<>();
-        lines.add(table + ": " + text.head() + "; " + shardLayout(guarantees.policy()));
+        lines.add(table + ": " + text.head() + "; " + shardLayout(policy));
         lines.add(line("reads", text.reads()));
         lines.add(line("survives", text.survives()));
         lines.add(line("partition", text.partition()));
         lines.add(line("normally", text.normally()));
         lines.add(line("transaction", text.transaction()));
-        lines.add(line("feed", FeedSupport.cardText(guarantees.policy())));
+        lines.add(line("feed", feed));
         for (CardText.Line more : text.more()) lines.add(line(more.label(), more.text()));
         return String.join("\n", lines);
     }
