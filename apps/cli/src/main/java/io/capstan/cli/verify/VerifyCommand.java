@@ -124,12 +124,14 @@ public final class VerifyCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         if (mutant != null && !Files.exists(NodeLaunch.mutantFile(root, mutant)))
             throw usage("there is no mutant '" + mutant + "'; 'ls mutants' lists them");
+        if (scenario != null && flags.namesProtocol())
+            throw usage("a scenario uses the Java client; omit --through");
         return scenario != null ? runScenario(scenario) : run();
     }
 
     private int run() throws IOException, InterruptedException {
         RunSettings settings = flags.settings(this::tell);
-        LiveWorkload workload = flags.workload(settings.policy());
+        LiveWorkload workload = flags.workload(settings);
         return withFolder((launch, folder) -> {
             RunRecord runRecord = VerifyRun.of(settings, workload, launch, folder, this::tell);
             return writeResults(runRecord, workload, facts(settings, workload));
@@ -214,7 +216,9 @@ public final class VerifyCommand implements Callable<Integer> {
                 began,
                 workload.label(),
                 workload.claim(),
-                flags.guaranteeCard(settings.policy()),
+                workload.wireTable()
+                        .map(table -> table.card().format(RunHistory.TABLE))
+                        .orElseGet(() -> flags.guaranteeCard(settings.policy())),
                 mutant == null ? "" : "The nodes ran the mutant " + mutant + ".");
     }
 

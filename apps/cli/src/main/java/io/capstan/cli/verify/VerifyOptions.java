@@ -7,6 +7,8 @@ import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.policy.Frontend;
+import io.capstan.core.policy.FrontendCard;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRules;
@@ -14,9 +16,11 @@ import io.capstan.core.transaction.Isolation;
 import io.capstan.node.Protocols;
 import io.capstan.recording.judge.ExpectedGuarantees;
 import io.capstan.recording.operation.RunHistory;
+import io.capstan.verify.live.CardLoad;
 import io.capstan.verify.live.LiveWorkload;
 import io.capstan.verify.live.SingleKeyLoad;
 import io.capstan.verify.live.TransactionLoad;
+import io.capstan.verify.live.WireTable;
 import io.capstan.verify.plan.FaultKind;
 import io.capstan.verify.plan.RunSettings;
 import io.capstan.verify.record.OperationMix;
@@ -24,11 +28,13 @@ import io.capstan.verify.transaction.TransactionCheck;
 import io.capstan.verify.transaction.TransactionWorkload;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -43,6 +49,8 @@ final class VerifyOptions {
     private CommandSpec mixee = CommandSpec.create();
 
     private final PolicyFlags policyFlags = new PolicyFlags();
+
+    @Mixin private ThroughOptions through = new ThroughOptions();
 
     @Option(
             names = "--nodes",
@@ -69,8 +77,9 @@ final class VerifyOptions {
             names = "--isolation",
             paramLabel = "LEVEL",
             converter = IsolationConverter.class,
-            description = "For transactions: serializable (default), snapshot or read-committed.")
-    private Isolation isolation = Isolation.SERIALIZABLE;
+            description =
+                    "For transactions: serializable (default), snapshot or read-committed (default in SQL).")
+    private @Nullable Isolation isolation;
 
     @Option(
             names = "--faults",
@@ -105,7 +114,8 @@ final class VerifyOptions {
             paramLabel = "LEVEL",
             description =
                     "Check this consistency or isolation level (default: the one that clients"
-                            + " use). A stronger level shows what the table does not guarantee.")
+                            + " use). A stronger level shows what the table does not guarantee. So does"
+                            + " 'available' with --through: every node serves every request.")
     private String claim = "";
 
     @Option(
@@ -120,8 +130,14 @@ final class VerifyOptions {
     }
 
     /// The workload of the clients, with the guarantees to check on a table with this policy.
-    LiveWorkload workload(TablePolicy policy) {
-        Optional<TransactionWorkload> transactions = TransactionWorkload.named(workload, isolation);
+    LiveWorkload workload(RunSettings settings) {
+        TablePolicy policy = settings.policy();
+        Isolation usual =
+                through.frontend().isPresent()
+                        ? FrontendCard.SQL_ISOLATION
+                        : Isolation.SERIALIZABLE;
+        Optional<TransactionWorkload> transactions =
+                TransactionWorkload.named(workload, Objects.requireNonNullElse(isolation, usual));
         if (transactions.isPresent()) return transactionLoad(transactions.get(), policy);
         OperationMix mix =
                 OperationMix.fromLabel(workload)
@@ -131,13 +147,19 @@ final class VerifyOptions {
                                                 + String.join(", ", OperationMix.labels())
                                                 + ", bank or list-append, not "
                                                 + workload));
-        if (mixee.commandLine().getParseResult().hasMatchedOption("--isolation"))
-            throw usageError("--isolation needs --workload bank or list-append");
+        if (isolation != null) throw usageError("--isolation needs --workload bank or list-append");
+        Optional<WireTable> table = wireTable(claim);
+        if (table.isPresent()) return new CardLoad(table.get(), mix, settings.faults());
         return new SingleKeyLoad(
                 mix, value(ExpectedGuarantees.of(Protocols.REGISTRY, policy, claim)));
     }
 
     private LiveWorkload transactionLoad(TransactionWorkload transactions, TablePolicy policy) {
+        if (through.frontend().filter(its -> its != Frontend.SQL).isPresent())
+            throw usageError(
+                    "--workload "
+                            + workload
+                            + " needs transactions of several steps; use --through sql, or --workload kv");
         if (!policy.has(Trait.TRANSACTIONS))
             throw usageError(
                     "this "
@@ -155,7 +177,19 @@ final class VerifyOptions {
                                                         + IsolationLevel.labels()
                                                         + ", not "
                                                         + claim));
-        return new TransactionLoad(new TransactionCheck(transactions, level));
+        return new TransactionLoad(new TransactionCheck(transactions, level), wireTable(""));
+    }
+
+    private Optional<WireTable> wireTable(String claimed) {
+        try {
+            return through.table(givenPolicy(), nodes(givenPolicy()), claimed);
+        } catch (IllegalArgumentException e) {
+            throw usageError(String.valueOf(e.getMessage()));
+        }
+    }
+
+    boolean namesProtocol() {
+        return through.frontend().isPresent();
     }
 
     String guaranteeCard(TablePolicy policy) {
@@ -210,6 +244,11 @@ final class VerifyOptions {
     private TablePolicy policy(Consumer<String> notes) {
         SortedMap<String, String> given = givenPolicy();
         given.putIfAbsent("shards", "3");
+        // Front ends choose the rule themselves.
+        if (namesProtocol()
+                && Protocols.REGISTRY.withOption("conflict").stream()
+                        .anyMatch(rules -> rules.name().equals(given.get("replication"))))
+            given.putIfAbsent("conflict", "lww");
         given.putIfAbsent(
                 "replicas", Integer.toString(Math.min(usualReplicas(given), nodes(given))));
         return switch (Protocols.REGISTRY.parse(given)) {

@@ -1,36 +1,44 @@
 package io.capstan.core.policy;
 
-import java.util.Optional;
+import io.capstan.core.Internal;
+import io.capstan.core.consistency.TablePolicy;
 import java.util.Arrays;
 import java.util.Locale;
-import io.capstan.core.consistency.TablePolicy;
-import io.capstan.core.Internal;
+import java.util.Optional;
+
 /// The protocol of another database, through which applications use a table.
 @Internal
 public enum Frontend {
- SQL, CQL, DYNAMODB, ETCD;
+    SQL,
+    CQL,
+    DYNAMODB,
+    ETCD;
 
- /// The front end that keeps its users' rows in this table; empty for a key-value table.
- public static Optional<Frontend> of(String table, TablePolicy policy) {
-  return Arrays.stream(values()).filter(each -> table.startsWith(each.word() + ".") && each.canHave(policy)).findFirst();
- }
+    /// The front end that keeps its users' rows in this table; empty for a key-value table.
+    public static Optional<Frontend> of(String table, TablePolicy policy) {
+        return Arrays.stream(values())
+                .filter(each -> table.startsWith(each.word() + ".") && each.canHave(policy))
+                .findFirst();
+    }
 
- private boolean canHave(TablePolicy policy) {
-  return switch (this) {
-   case SQL -> true;
-   case CQL -> policy.keepsPrefixes() && policy.quorum().isPresent();
-   case DYNAMODB, ETCD -> policy.keepsPrefixes();
-  };
- }
+    private boolean canHave(TablePolicy policy) {
+        return switch (this) {
+            case SQL -> true;
+            case CQL -> policy.keepsPrefixes() && policy.quorum().isPresent();
+            case DYNAMODB, ETCD -> policy.keepsPrefixes();
+        };
+    }
 
- public String word() { return name().toLowerCase(Locale.ROOT); }
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
 
- public FrontendCard card(Guarantees table) {
-  return switch (this) {
-   case SQL -> new SqlCard(table).card();
-   case CQL -> GatewayCards.cql(table);
-   case DYNAMODB -> GatewayCards.dynamoDb(table);
-   case ETCD -> GatewayCards.etcd(table);
-  };
- }
+    public FrontendCard card(Guarantees table) {
+        return switch (this) {
+            case SQL -> new SqlCard(table).card();
+            case CQL -> GatewayCards.cql(table);
+            case DYNAMODB -> GatewayCards.dynamoDb(table);
+            case ETCD -> GatewayCards.etcd(table);
+        };
+    }
 }

@@ -1,54 +1,85 @@
 package io.capstan.core.policy;
 
-import java.util.LinkedHashMap;
-import io.capstan.core.consistency.Consistency;
-import java.util.function.UnaryOperator;
-import java.util.List;
 import io.capstan.core.Internal;
-import java.util.ArrayList;
-import java.util.Map;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.transaction.Isolation;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
 /// What a table guarantees to the clients of a [Frontend]. The printed card and the checks of
 /// `capstan verify --through` both follow from its `promises`, and from their modes.
 ///
 /// @param wording the lines that are not derived here; its `partition` line is a suffix
 @Internal
-public record FrontendCard(Guarantees table, List<Availability> promises, CardText wording, String feed) {
- /// The isolation of a SQL transaction that names none.
- public static final Isolation SQL_ISOLATION = Isolation.READ_COMMITTED;
+public record FrontendCard(
+        Guarantees table, List<Availability> promises, CardText wording, String feed) {
+    /// The isolation of a SQL transaction that names none.
+    public static final Isolation SQL_ISOLATION = Isolation.READ_COMMITTED;
 
- public FrontendCard { promises = List.copyOf(promises); }
+    public FrontendCard {
+        promises = List.copyOf(promises);
+    }
 
- /// The most usual one first.
- public List<AccessMode> modes() { return promises.stream().map(Availability::mode).distinct().toList(); }
+    /// The most usual one first.
+    public List<AccessMode> modes() {
+        return promises.stream().map(Availability::mode).distinct().toList();
+    }
 
- /// A card that says that all reads have this level. It is false if they have less.
- public FrontendCard claiming(Consistency level) {
-  return with(old -> new Availability(old.kind(), old.mode().level().isAtLeast(level) ? old.mode() : new AccessMode(old.mode().name(), level, old.mode().seesAcknowledged(), old.mode().hasConditions()), old.label(), old.needs(), old.lasts()), wording.withReads(level + ", as claimed"));
- }
+    /// A card that says that all reads have this level. It is false if they have less.
+    public FrontendCard claiming(Consistency level) {
+        return with(
+                old ->
+                        new Availability(
+                                old.kind(),
+                                old.mode().level().isAtLeast(level)
+                                        ? old.mode()
+                                        : new AccessMode(
+                                                old.mode().name(),
+                                                level,
+                                                old.mode().seesAcknowledged(),
+                                                old.mode().hasConditions()),
+                                old.label(),
+                                old.needs(),
+                                old.lasts()),
+                wording.withReads(level + ", as claimed"));
+    }
 
- /// A card that says that every node serves every request.
- public FrontendCard claimingAvailability() { return with(old -> old.needing(Requirement.of(0)), wording); }
+    /// A card that says that every node serves every request.
+    public FrontendCard claimingAvailability() {
+        return with(old -> old.needing(Requirement.of(0)), wording);
+    }
 
- private FrontendCard with(UnaryOperator<Availability> change, CardText text) {
-  return new FrontendCard(table, promises.stream().map(change).toList(), text, feed);
- }
+    private FrontendCard with(UnaryOperator<Availability> change, CardText text) {
+        return new FrontendCard(table, promises.stream().map(change).toList(), text, feed);
+    }
 
- /// As [GuaranteeCard#format], with this title.
- public String format(String title) {
-  CardText text = wording.withPartition(partitionLine() + wording.partition());
-  return GuaranteeCard.format(title, table.policy(), text, feed);
- }
+    /// As [GuaranteeCard#format], with this title.
+    public String format(String title) {
+        CardText text = wording.withPartition(partitionLine() + wording.partition());
+        return GuaranteeCard.format(title, table.policy(), text, feed);
+    }
 
- private String partitionLine() {
-  Map<Requirement, List<String>> labels = new LinkedHashMap<>();
-  for (Availability promise : promises) labels.computeIfAbsent(promise.needs(), unused -> new ArrayList<>()).add(promise.label());
-  List<String> sides = new ArrayList<>();
-  labels.forEach((needs, requests) -> sides.add("with " + needs.describe(table.policy().replicas()) + (sides.isEmpty() ? " serves " : ", ") + list(requests.stream().distinct().toList())));
-  return "a side " + String.join("; ", sides);
- }
+    private String partitionLine() {
+        Map<Requirement, List<String>> labels = new LinkedHashMap<>();
+        for (Availability promise : promises)
+            labels.computeIfAbsent(promise.needs(), unused -> new ArrayList<>())
+                    .add(promise.label());
+        List<String> sides = new ArrayList<>();
+        labels.forEach((needs, requests) ->
+                sides.add(
+                        "with "
+                                + needs.describe(table.policy().replicas())
+                                + (sides.isEmpty() ? " serves " : ", ")
+                                + list(requests.stream().distinct().toList())));
+        return "a side " + String.join("; ", sides);
+    }
 
- private static String list(List<String> words) {
-  return words.size() == 1 ? words.getFirst() : String.join(", ", words.subList(0, words.size() - 1)) + " and " + words.getLast();
- }
+    private static String list(List<String> words) {
+        return words.size() == 1
+                ? words.getFirst()
+                : String.join(", ", words.subList(0, words.size() - 1)) + " and " + words.getLast();
+    }
 }

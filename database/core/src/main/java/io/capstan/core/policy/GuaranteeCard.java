@@ -11,14 +11,21 @@ import java.util.Locale;
 public final class GuaranteeCard {
     private GuaranteeCard() {}
 
-    /// The card as text, without a newline at the end. The table of a [Frontend] gets the card of that protocol.
+    /// The card as text, without a newline at the end. The table of a [Frontend] gets the card of
+    /// that protocol.
     public static String format(String table, Guarantees guarantees) {
         TablePolicy policy = guarantees.policy();
-return Frontend.of(table, policy).map(frontend -> frontend.card(guarantees).format(table))
- .orElseGet(() -> format(table, policy, guarantees.rules().card(guarantees), FeedSupport.cardText(policy)));
-}
+        return Frontend.of(table, policy)
+                .map(frontend -> frontend.card(guarantees).format(table))
+                .orElseGet(() ->
+                        format(
+                                table,
+                                policy,
+                                guarantees.rules().card(guarantees),
+                                FeedSupport.cardText(policy)));
+    }
 
-static String format(String table, TablePolicy policy, CardText text, String feed) {
+    static String format(String table, TablePolicy policy, CardText text, String feed) {
         List<String> lines = new ArrayList<>();
         lines.add(table + ": " + text.head() + "; " + shardLayout(policy));
         lines.add(line("reads", text.reads()));

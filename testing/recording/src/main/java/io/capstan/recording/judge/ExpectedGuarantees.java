@@ -15,8 +15,7 @@ import io.capstan.recording.operation.RunHistory;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.OptionalLong;
 
 /// The guarantees that a run checks its table against: a consistency level, and what follows from
 /// the table's quorum sizes.
@@ -74,19 +73,8 @@ public record ExpectedGuarantees(Guarantees table, Consistency level) {
             promises.add(
                     siblings
                             ? new GuaranteeCheck.SiblingsKept()
-                            : new GuaranteeCheck.Convergence());
-        Optional<RunVerdict> open = Optional.empty();
-        for (GuaranteeCheck promise : promises) {
-            RunVerdict finding = promise.check(runHistory, limits);
-            if (finding instanceof RunVerdict.Violated) return finding;
-            if (finding instanceof RunVerdict.Unknown && open.isEmpty())
-                open = Optional.of(finding);
-        }
-        return open.orElseGet(() ->
-                new RunVerdict.Valid(
-                        promises.stream()
-                                .map(GuaranteeCheck::summary)
-                                .collect(Collectors.joining("; "))));
+                            : new GuaranteeCheck.Convergence(OptionalLong.empty()));
+        return GuaranteeCheck.checkAll(promises, runHistory, limits);
     }
 
     /// Whether the table keeps concurrent values side by side.
@@ -141,7 +129,7 @@ public record ExpectedGuarantees(Guarantees table, Consistency level) {
         return promises;
     }
 
-    private List<GuaranteeCheck> levelChecks() {
+    List<GuaranteeCheck> levelChecks() {
         EnumSet<SessionGuarantee> writes =
                 EnumSet.range(
                         SessionGuarantee.MONOTONIC_WRITES, SessionGuarantee.WRITES_FOLLOW_READS);

@@ -19,6 +19,7 @@ import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.HistorySlice;
 import io.capstan.recording.operation.RunHistory;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
@@ -43,8 +44,9 @@ sealed interface GuaranteeCheck {
     /// Bounded staleness: a read misses nothing that was known for longer than the bound.
     record BoundedStaleness(StalenessBound bound) implements GuaranteeCheck {}
 
-    /// Convergence: the last write to each key remains at the end.
-    record Convergence() implements GuaranteeCheck {}
+    /// Convergence: the last write to each key remains at the end. Writes without versions are
+    /// ordered by their times, if `clockErrorNanos` is given.
+    record Convergence(OptionalLong clockErrorNanos) implements GuaranteeCheck {}
 
     /// Siblings: at the end every value remains that no write had seen and replaced.
     record SiblingsKept() implements GuaranteeCheck {}
@@ -70,7 +72,9 @@ sealed interface GuaranteeCheck {
                     guarantees.contains(SessionGuarantee.READ_YOUR_WRITES)
                                     || guarantees.contains(SessionGuarantee.MONOTONIC_READS)
                             ? "sessions never went backwards"
-                            : "every write was newer than what its session had seen";
+                            : guarantees.isEmpty()
+                                    ? "every value that was read had been written"
+                                    : "every write was newer than what its session had seen";
             case CausalOrder _ -> "every read included its causal dependencies";
             case BoundedStaleness(StalenessBound bound) ->
                     switch (bound.since()) {
@@ -122,9 +126,16 @@ sealed interface GuaranteeCheck {
             case CausalOrder _ -> CausalChecker.check(history, CausalModel.CC, limits);
             case BoundedStaleness(StalenessBound bound) ->
                     StalenessChecker.check(history, bound, limits);
-            case Convergence _ -> ConvergenceChecker.check(history, OptionalLong.empty(), limits);
+            case Convergence(OptionalLong error) ->
+                    ConvergenceChecker.check(history, error, limits);
             case SiblingsKept _ -> SiblingsChecker.check(history, limits);
         };
+    }
+
+    /// The first violation; without one, the first unknown verdict; otherwise valid.
+    static RunVerdict checkAll(
+            List<GuaranteeCheck> checks, RunHistory history, CheckLimits limits) {
+        return RunVerdict.ofAll(checks.stream().map(check -> check.check(history, limits)));
     }
 
     /// Checks what clients saw.

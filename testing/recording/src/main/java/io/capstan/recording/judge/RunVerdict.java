@@ -1,8 +1,12 @@
 package io.capstan.recording.judge;
 
 import io.capstan.checker.report.Anomaly;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The verdict on a run.
 public sealed interface RunVerdict {
@@ -33,6 +37,24 @@ public sealed interface RunVerdict {
 
     /// The verdict could not be determined, and why.
     record Unknown(String reason) implements RunVerdict {}
+
+    /// The first violation, after which no verdict is computed; without one, the first unknown
+    /// verdict; otherwise valid.
+    static RunVerdict ofAll(Stream<RunVerdict> verdicts) {
+        List<RunVerdict> seen = new ArrayList<>();
+        for (Iterator<RunVerdict> rest = verdicts.iterator(); rest.hasNext(); ) {
+            seen.add(rest.next());
+            if (seen.getLast() instanceof Violated) return seen.getLast();
+        }
+        return seen.stream()
+                .filter(Unknown.class::isInstance)
+                .findFirst()
+                .orElseGet(() ->
+                        new Valid(
+                                seen.stream()
+                                        .map(RunVerdict::sentence)
+                                        .collect(Collectors.joining("; "))));
+    }
 
     /// The name of the verdict, as `capstan check` prints it.
     default String label() {

@@ -71,6 +71,20 @@ public final class RunHistory {
         return List.copyOf(entries);
     }
 
+    /// The history of the keys with this prefix.
+    public RunHistory ofKeys(String prefix) {
+        RunHistory part = new RunHistory();
+        part.quiescentNanos = quiescentNanos;
+        int[] numbers = new int[entries.size()];
+        for (int mark : order) {
+            Entry entry = entries.get(mark >= 0 ? mark : -1 - mark);
+            if (!entry.operation().key().startsWith(prefix)) continue;
+            if (mark >= 0) numbers[mark] = part.begin(entry.operation());
+            else part.end(numbers[-1 - mark], entry.reason(), entry.attempts());
+        }
+        return part;
+    }
+
     /// All keys that operations used.
     public List<String> keys() {
         TreeSet<String> keys = new TreeSet<>();

@@ -1,7 +1,6 @@
 package io.capstan.verify.live;
 
 import io.capstan.checker.linearizability.CheckLimits;
-import io.capstan.client.net.Address;
 import io.capstan.client.net.Table;
 import io.capstan.core.id.TableId;
 import io.capstan.recording.judge.RunVerdict;
@@ -42,6 +41,7 @@ final class FaultRun {
     private final LiveWorkload workload;
     private final LiveCluster cluster;
     private final TableId table;
+    private final LiveWorkload.RunContext context;
     private final Consumer<String> progress;
     private final OperationRecorder recorder = new OperationRecorder();
     private final CountDownLatch over = new CountDownLatch(1);
@@ -59,20 +59,19 @@ final class FaultRun {
         this.cluster = cluster;
         this.table = table.id();
         this.progress = progress;
-        var context = new LiveWorkload.RunContext(table, settings.seed(), recorder, over);
+        context = new LiveWorkload.RunContext(cluster, table, settings.seed(), recorder, over);
         for (int number = 1; number <= settings.clients(); number++)
-            clients.add(workload.client(number, new ClientSessions(contacts(number)), context));
+            clients.add(workload.client(number, stations(number), context));
     }
 
     /// Every other client uses a single node, like an application with one address. Of the rest,
     /// one half knows all nodes and stays with one that serves it, and the other half changes the
     /// node for each operation.
-    private List<List<Address>> contacts(int number) {
-        if (number % 2 == 0)
-            return List.of(List.of(cluster.address(1 + (number / 2) % settings.nodes())));
+    private List<List<Integer>> stations(int number) {
+        if (number % 2 == 0) return List.of(List.of(1 + (number / 2) % settings.nodes()));
         return number % 4 == 1
-                ? List.of(cluster.addresses())
-                : cluster.addresses().stream().map(List::of).toList();
+                ? List.of(cluster.numbers())
+                : cluster.numbers().stream().map(List::of).toList();
     }
 
     RunRecord run() throws InterruptedException {
@@ -80,6 +79,7 @@ final class FaultRun {
         Optional<RunVerdict> unserved;
         try (ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor()) {
             play(workers);
+            workload.afterFaults(context, settings, this::faultEnded);
             unserved = recovery.check(workers, clients);
         } finally {
             over.countDown();
@@ -158,11 +158,11 @@ final class FaultRun {
                         band.effect()));
     }
 
-    private interface InterruptibleTask {
+    interface InterruptibleTask {
         void run() throws InterruptedException;
     }
 
-    private static Callable<Boolean> callable(InterruptibleTask work) {
+    static Callable<Boolean> callable(InterruptibleTask work) {
         return () -> {
             work.run();
             return true;
@@ -187,7 +187,7 @@ final class FaultRun {
         }
     }
 
-    private static void await(List<Future<?>> work) throws InterruptedException {
+    static void await(List<Future<?>> work) throws InterruptedException {
         for (Future<?> each : work) {
             try {
                 each.get();

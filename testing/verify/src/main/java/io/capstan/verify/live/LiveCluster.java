@@ -1,12 +1,15 @@
 package io.capstan.verify.live;
 
 import io.capstan.client.net.Address;
+import io.capstan.core.locality.Locality;
+import io.capstan.core.policy.Frontend;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// The nodes under test, n1 to nN, each a process, connected through the [ProxyMesh].
 ///
@@ -18,12 +21,28 @@ public final class LiveCluster implements AutoCloseable {
     private final List<Integer> ports;
     private final List<Integer> adminPorts;
     private final List<Integer> sqlPorts;
+    private final List<Integer> frontendPorts;
+    private final Optional<Frontend> gateway;
+    private final List<Locality> localities;
     private final ProxyMesh proxies;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final NodeStatusReader status = new NodeStatusReader();
 
     /// Does not start the nodes. `heldDisk`: a killed node loses its unsynced bytes.
     public LiveCluster(NodeCommandLine launch, Path folder, int count, boolean heldDisk) {
+        this(launch, folder, count, heldDisk, Optional.empty(), List.of());
+    }
+
+    /// `frontend`: a protocol that the nodes must serve. `localities`: one for each node, or none.
+    LiveCluster(
+            NodeCommandLine launch,
+            Path folder,
+            int count,
+            boolean heldDisk,
+            Optional<Frontend> frontend,
+            List<Locality> localities) {
+        this.gateway = frontend.filter(its -> its != Frontend.SQL);
+        this.localities = localities;
         this.launch = launch;
         this.folder = folder;
         this.losesUnsyncedBytes = heldDisk;
@@ -31,6 +50,7 @@ public final class LiveCluster implements AutoCloseable {
         ports = free.some(count);
         adminPorts = free.some(count);
         sqlPorts = free.some(count);
+        frontendPorts = gateway.isPresent() ? free.some(count) : sqlPorts;
         proxies = new ProxyMesh(ports, free);
         for (int n = 1; n <= count; n++) nodes.add(new NodeProcess("n" + n, folder));
     }
@@ -52,10 +72,17 @@ public final class LiveCluster implements AutoCloseable {
         return new Address("127.0.0.1", ports.get(number - 1));
     }
 
+    /// Where the node serves the cluster's gateway, or else SQL.
+    Address frontendAddress(int number) {
+        return new Address("127.0.0.1", frontendPorts.get(number - 1));
+    }
+
+    List<Integer> numbers() {
+        return IntStream.rangeClosed(1, size()).boxed().toList();
+    }
+
     List<Address> addresses() {
-        List<Address> all = new ArrayList<>();
-        for (int n = 1; n <= size(); n++) all.add(address(n));
-        return all;
+        return numbers().stream().map(this::address).toList();
     }
 
     /// Starts all nodes and waits until each is ready.
@@ -83,6 +110,10 @@ public final class LiveCluster implements AutoCloseable {
         for (int to = 1; to <= size(); to++)
             if (to != number)
                 add(options, "--via", address(to) + "=127.0.0.1:" + proxies.port(number, to));
+        gateway.ifPresent(
+                its -> add(options, "--" + its.word(), frontendAddress(number).toString()));
+        if (!localities.isEmpty())
+            add(options, "--locality", localities.get(number - 1).toString());
         if (losesUnsyncedBytes) add(options, "--disk", "held");
         return options;
     }

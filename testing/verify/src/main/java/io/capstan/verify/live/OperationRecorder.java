@@ -5,6 +5,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.RunHistory;
 import io.capstan.recording.operation.WorkloadRequests;
+import io.capstan.verify.live.wire.WireFailure;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -69,15 +70,30 @@ public final class OperationRecorder {
         }
     }
 
-    /// Records the commit of a transaction whose program ran `runs` times.
-    void endCommitted(StartedOperation what, String result, int runs) {
+    void end(StartedOperation what, WireFailure failure) {
+        end(
+                what,
+                failure.isUnknown()
+                        ? ClientOperation.Result.UNKNOWN
+                        : ClientOperation.Result.REFUSED,
+                Optional.empty(),
+                failure.reason(),
+                1);
+    }
+
+    /// Records an answer that has no version.
+    void end(
+            StartedOperation what,
+            ClientOperation.Result result,
+            Optional<String> value,
+            String reason,
+            int attempts) {
         lock.lock();
         try {
-            what.operation.complete(
-                    ClientOperation.Result.OK, Optional.of(result), HybridTime.ZERO, now());
-            runHistory.end(what.number, "", runs);
+            what.operation.complete(result, value, HybridTime.ZERO, now());
+            runHistory.end(what.number, reason, attempts);
             ended++;
-            succeeded++;
+            if (result == ClientOperation.Result.OK) succeeded++;
         } finally {
             lock.unlock();
         }

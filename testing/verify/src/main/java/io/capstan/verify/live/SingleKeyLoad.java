@@ -11,6 +11,7 @@ import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.record.OperationGenerator;
 import io.capstan.verify.record.OperationMix;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -25,7 +26,8 @@ public final class SingleKeyLoad extends LiveWorkload {
     }
 
     @Override
-    WorkloadClient client(int number, ClientSessions sessions, RunContext run) {
+    WorkloadClient client(int number, List<List<Integer>> stations, RunContext run) {
+        ClientSessions sessions = run.sessions(stations);
         if (expected.table().policy().has(Trait.BYZANTINE)) sessions.open(run.table().name());
         OperationGenerator script =
                 new OperationGenerator(number, mix, expected.table(), run.seed());

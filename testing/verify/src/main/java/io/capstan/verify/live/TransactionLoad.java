@@ -6,11 +6,14 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.TransactionOptions;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.recording.judge.RunVerdict;
 import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.transaction.TransactionCheck;
 import io.capstan.verify.transaction.TransactionHistory;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -20,13 +23,26 @@ public final class TransactionLoad extends LiveWorkload {
     private final TransactionHistory transactions = new TransactionHistory();
     private final AtomicLong elements = new AtomicLong();
 
-    public TransactionLoad(TransactionCheck check) {
+    private final Optional<WireTable> sqlTable;
+
+    /// Without `sqlTable`, the Java client runs the transactions.
+    public TransactionLoad(TransactionCheck check, Optional<WireTable> sqlTable) {
+        this.sqlTable = sqlTable;
         this.check = check;
+    }
+
+    @Override
+    public Optional<WireTable> wireTable() {
+        return sqlTable;
     }
 
     /// Commit wait puts the rows into the first snapshot of every other client.
     @Override
     void prepare(CapstanClient client, Table table) {
+        if (sqlTable.isPresent()) {
+            sqlTable.get().insert(check.workload().initialRows());
+            return;
+        }
         try (Transaction transaction = client.begin(TransactionOptions.DEFAULT.withCommitWait())) {
             check.workload().initialRows().forEach(new TransactionRows(transaction, table)::put);
             transaction.commit();
@@ -34,9 +50,21 @@ public final class TransactionLoad extends LiveWorkload {
     }
 
     @Override
-    WorkloadClient client(int number, ClientSessions sessions, RunContext run) {
+    WorkloadClient client(int number, List<List<Integer>> stations, RunContext run) {
+        Isolation isolation = check.workload().isolation();
+        TransactionRunner runner =
+                sqlTable.isPresent()
+                        ? new TransactionRunner.Sql(
+                                new WireConnection(
+                                        sqlTable.get(),
+                                        sqlTable.get().card().modes().getFirst(),
+                                        stations,
+                                        run.recorder()),
+                                isolation)
+                        : new TransactionRunner.Native(
+                                run.sessions(stations), run.table(), isolation);
         return new TransactionLoop(
-                number, sessions, run, check.workload(), transactions, elements::incrementAndGet);
+                number, runner, run, check.workload(), transactions, elements::incrementAndGet);
     }
 
     @Override

@@ -2,15 +2,14 @@ package io.capstan.verify.live;
 
 import io.capstan.checker.history.EventType;
 import io.capstan.checker.history.Value;
-import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
-import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.RunHistory;
+import io.capstan.verify.live.wire.WireFailure;
 import io.capstan.verify.transaction.TransactionHistory;
 import io.capstan.verify.transaction.TransactionWorkload;
 import io.capstan.verify.transaction.TransactionWorkload.Program;
@@ -22,8 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/// A client that runs one transaction at a time, with the client library's retries. After an
-/// unknown outcome it continues as a new process.
+/// A client that runs one transaction at a time. After an unknown outcome it continues as a new
+/// process.
 ///
 /// Each transaction is recorded twice: with its steps for the checkers, and as one read or write of
 /// its group of keys for the report's counts and time line.
@@ -35,7 +34,7 @@ final class TransactionLoop implements WorkloadClient {
     private static final int MAX_SHOWN_CHARACTERS = 64;
 
     private final int number;
-    private final ClientSessions sessions;
+    private final TransactionRunner runner;
     private final LiveWorkload.RunContext run;
     private final TransactionWorkload workload;
     private final TransactionHistory history;
@@ -46,13 +45,13 @@ final class TransactionLoop implements WorkloadClient {
     /// All clients share `history`, and use it under its monitor.
     TransactionLoop(
             int number,
-            ClientSessions sessions,
+            TransactionRunner runner,
             LiveWorkload.RunContext run,
             TransactionWorkload workload,
             TransactionHistory history,
             LongSupplier unique) {
         this.number = number;
-        this.sessions = sessions;
+        this.runner = runner;
         this.run = run;
         this.workload = workload;
         this.history = history;
@@ -101,42 +100,42 @@ final class TransactionLoop implements WorkloadClient {
     }
 
     private boolean perform(Program program, boolean hasCurrentReads) {
-        CapstanClient client = sessions.next();
+
         OperationRecorder.StartedOperation begun =
                 run.recorder().begin(now -> summary(program, now));
         record(EventType.INVOKE, program, program.argument(), hasCurrentReads);
         AtomicInteger runs = new AtomicInteger();
         try {
             Value result =
-                    client.transact(
-                            options(program, hasCurrentReads),
-                            transaction -> {
+                    runner.run(
+                            program,
+                            hasCurrentReads,
+                            rows -> {
                                 runs.incrementAndGet();
-                                return program.body()
-                                        .apply(new TransactionRows(transaction, run.table()));
+                                return program.body().apply(rows);
                             });
             record(EventType.OK, program, result, hasCurrentReads);
-            run.recorder().endCommitted(begun, shown(result), runs.get());
+            run.recorder()
+                    .end(
+                            begun,
+                            ClientOperation.Result.OK,
+                            Optional.of(shown(result)),
+                            "",
+                            runs.get());
             return true;
         } catch (CapstanException e) {
-            record(
-                    e.isUnknown() ? EventType.INFO : EventType.FAIL,
-                    program,
-                    program.argument(),
-                    hasCurrentReads);
             run.recorder().end(begun, outcomeOf(e), runs.get());
-            if (e.isUnknown()) process = run.recorder().newProcess();
-            return false;
+        } catch (WireFailure e) {
+            run.recorder().end(begun, e);
         }
-    }
-
-    private TransactionOptions options(Program program, boolean hasCurrentReads) {
-        TransactionOptions options =
-                TransactionOptions.DEFAULT
-                        .withIsolation(workload.isolation())
-                        .withDeadline(ClientSessions.DEADLINE);
-        if (!program.isReadOnly()) return options;
-        return hasCurrentReads ? options.asReadOnly().asLinearizable() : options.asReadOnly();
+        boolean isUnknown = begun.operation().result() == ClientOperation.Result.UNKNOWN;
+        record(
+                isUnknown ? EventType.INFO : EventType.FAIL,
+                program,
+                program.argument(),
+                hasCurrentReads);
+        if (isUnknown) process = run.recorder().newProcess();
+        return false;
     }
 
     private void record(EventType type, Program program, Value value, boolean hasCurrentReads) {
@@ -178,6 +177,6 @@ final class TransactionLoop implements WorkloadClient {
 
     @Override
     public void close() {
-        sessions.close();
+        runner.close();
     }
 }

@@ -10,10 +10,13 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.judge.RunRecord;
+import io.capstan.verify.live.wire.WireFailure;
 import io.capstan.verify.plan.FaultKind;
 import io.capstan.verify.plan.RunSettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Runs a complete verification: starts the nodes, creates the table, runs the [FaultRun], and
@@ -33,13 +36,25 @@ public final class VerifyRun {
             Consumer<String> progress)
             throws InterruptedException {
         boolean heldDisk = settings.faults().contains(FaultKind.DISK);
-        LiveCluster cluster = new LiveCluster(launch, folder, settings.nodes(), heldDisk);
+        Optional<WireTable> wire = workload.wireTable();
+        LiveCluster cluster =
+                new LiveCluster(
+                        launch,
+                        folder,
+                        settings.nodes(),
+                        heldDisk,
+                        wire.map(WireTable::frontend),
+                        wire.map(WireTable::localities).orElse(List.of()));
         Thread hook = new Thread(cluster::close);
         Runtime.getRuntime().addShutdownHook(hook);
         try (cluster) {
             progress.accept("starting " + settings.nodes() + " nodes");
             cluster.startAll();
-            table(cluster, RunHistory.TABLE, settings.policy());
+            if (wire.isEmpty()) table(cluster, RunHistory.TABLE, settings.policy());
+            else {
+                wire.get().create(cluster);
+                progress.accept(wire.get().card().format(RunHistory.TABLE));
+            }
             return new FaultRun(settings, workload, cluster, prepare(cluster, workload), progress)
                     .run();
         } finally {
@@ -51,10 +66,14 @@ public final class VerifyRun {
     private static Table prepare(LiveCluster cluster, LiveWorkload workload) {
         try (CapstanClient client =
                 new CapstanClient(cluster.addresses(), ClientOptions.DEFAULT, TABLE_PATIENCE)) {
-            Table table = client.table(RunHistory.TABLE);
+            Table table =
+                    client.table(
+                            workload.wireTable()
+                                    .map(WireTable::storedName)
+                                    .orElse(RunHistory.TABLE));
             workload.prepare(client, table);
             return table;
-        } catch (CapstanException e) {
+        } catch (CapstanException | WireFailure e) {
             throw new LiveRunException("cannot prepare the table: " + e.getMessage(), e);
         }
     }

@@ -49,7 +49,8 @@ public enum PartitionShape {
         };
     }
 
-    private static List<LinkDirection> apart(List<Integer> one, List<Integer> other) {
+    /// Both directions between two groups of nodes.
+    public static List<LinkDirection> apart(List<Integer> one, List<Integer> other) {
         List<LinkDirection> cuts = new ArrayList<>(towards(one, other));
         cuts.addAll(towards(other, one));
         return cuts;

@@ -2,8 +2,10 @@ package io.capstan.verify.record;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.policy.AccessMode;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
+import io.capstan.recording.judge.ModeCheck;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.ReadContexts;
 import io.capstan.recording.operation.RunHistory;
@@ -28,6 +30,9 @@ public final class OperationGenerator {
     private final int client;
     private final OperationMix workload;
     private final Guarantees table;
+    private final String keyPrefix;
+    private final Consistency readLevel;
+    private final boolean hasConditions;
     private final Randomness random;
     private final TreeMap<String, Optional<String>> seen = new TreeMap<>();
     private long values;
@@ -35,10 +40,44 @@ public final class OperationGenerator {
     /// Reads use the table's own level; writes and final reads use the strongest level that the
     /// table supports.
     public OperationGenerator(int client, OperationMix workload, Guarantees table, long seed) {
+        this(
+                client,
+                workload,
+                table,
+                seed,
+                "",
+                table.policy().consistency(),
+                table.policy().supportsConditions());
+    }
+
+    /// For one mode of a front end's card, on keys of its own.
+    public OperationGenerator(
+            int client, OperationMix workload, Guarantees table, long seed, AccessMode mode) {
+        this(
+                client,
+                workload,
+                table,
+                seed,
+                ModeCheck.keyPrefix(mode),
+                mode.level(),
+                mode.hasConditions());
+    }
+
+    private OperationGenerator(
+            int client,
+            OperationMix workload,
+            Guarantees table,
+            long seed,
+            String keyPrefix,
+            Consistency readLevel,
+            boolean hasConditions) {
+        this.keyPrefix = keyPrefix;
+        this.readLevel = readLevel;
+        this.hasConditions = hasConditions;
         this.client = client;
         this.workload = workload;
         this.table = table;
-        this.random = new Randomness(seed).stream("client " + client);
+        this.random = new Randomness(seed).stream(keyPrefix + "client " + client);
     }
 
     /// The contexts that this client sends with its writes, for tables that keep siblings.
@@ -61,8 +100,7 @@ public final class OperationGenerator {
     /// Replicas that accept writes in any order have no single value to compare with, unless every
     /// row is a register.
     private ClientOperation.Kind casOrPut() {
-        boolean can = table.policy().supportsConditions();
-        return can ? ClientOperation.Kind.CAS : ClientOperation.Kind.PUT;
+        return hasConditions ? ClientOperation.Kind.CAS : ClientOperation.Kind.PUT;
     }
 
     /// Half of the keys are never deleted, so that a read without a value has only one meaning
@@ -79,7 +117,7 @@ public final class OperationGenerator {
 
     /// A put to a key of this client alone, to test whether the cluster serves again.
     public ClientOperation livenessProbe(long process, long nanos) {
-        return write(process, ClientOperation.Kind.PUT, "proof" + client, nanos);
+        return write(process, ClientOperation.Kind.PUT, keyPrefix + "proof" + client, nanos);
     }
 
     /// A read of the key's final value.
@@ -94,18 +132,18 @@ public final class OperationGenerator {
                 nanos);
     }
 
-    private ClientOperation read(long process, String key, long nanos) {
+    public ClientOperation read(long process, String key, long nanos) {
         return operation(
                 process,
                 ClientOperation.Kind.GET,
                 key,
                 Optional.empty(),
                 Optional.empty(),
-                table.policy().consistency(),
+                readLevel,
                 nanos);
     }
 
-    private ClientOperation write(long process, ClientOperation.Kind kind, String key, long nanos) {
+    public ClientOperation write(long process, ClientOperation.Kind kind, String key, long nanos) {
         boolean conditional = kind == ClientOperation.Kind.CAS;
         return operation(
                 process,
@@ -142,7 +180,7 @@ public final class OperationGenerator {
         boolean popular = random.chance(POPULAR);
         int number =
                 random.below(popular ? Math.min(POPULAR_KEYS, workload.keys()) : workload.keys());
-        return "k" + epoch + "." + number;
+        return keyPrefix + "k" + epoch + "." + number;
     }
 
     private ClientOperation.Kind kind(double draw) {

@@ -75,7 +75,7 @@ record BankWorkload(Isolation isolation) implements TransactionWorkload {
     }
 
     /// Locks are taken in no fixed order, so that deadlocks occur.
-    private static Program transfer(Randomness random) {
+    private Program transfer(Randomness random) {
         int from = random.below(ACCOUNTS);
         int to = (from + 1 + random.below(ACCOUNTS - 1)) % ACCOUNTS;
         int wanted = 1 + random.below(MAX_AMOUNT);
@@ -87,7 +87,7 @@ record BankWorkload(Isolation isolation) implements TransactionWorkload {
                 "transfer",
                 transferValue(from, to, wanted),
                 rows -> {
-                    if (locks) keys.forEach(rows::lock);
+                    if (locks || rows.canLoseUpdatesAt(isolation)) keys.forEach(rows::lock);
                     Map<String, String> found = rows.getAll(keys);
                     long source = Long.parseLong(found.getOrDefault(keys.getFirst(), "0"));
                     long target = Long.parseLong(found.getOrDefault(keys.getLast(), "0"));

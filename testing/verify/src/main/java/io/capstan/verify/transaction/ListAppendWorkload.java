@@ -35,11 +35,12 @@ record ListAppendWorkload(Isolation isolation) implements TransactionWorkload {
 
         Value run(Rows rows) {
             if (locks) rows.lock(key);
+            if (!element.isNil()) {
+                rows.append(key, element + "\n");
+                return recorded(element);
+            }
             String list = rows.getAll(List.of(key)).getOrDefault(key, "");
-            if (element.isNil())
-                return recorded(vector(list.lines().map(each -> Value.of(Long.parseLong(each)))));
-            rows.put(key, list + element + "\n");
-            return recorded(element);
+            return recorded(vector(list.lines().map(each -> Value.of(Long.parseLong(each)))));
         }
     }
 

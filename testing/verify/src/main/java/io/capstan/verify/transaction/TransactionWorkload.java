@@ -24,6 +24,16 @@ public interface TransactionWorkload {
         void lock(String key);
 
         void put(String key, String value);
+
+        default void append(String key, String suffix) {
+            put(key, getAll(List.of(key)).getOrDefault(key, "") + suffix);
+        }
+
+        /// Whether a write may overwrite a change that came after the transaction's read without a
+        /// lock.
+        default boolean canLoseUpdatesAt(Isolation isolation) {
+            return false;
+        }
     }
 
     /// One transaction. `function` and `argument` are its invocation in the history. `body` may run

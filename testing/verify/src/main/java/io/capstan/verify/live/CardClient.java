@@ -1,0 +1,97 @@
+package io.capstan.verify.live;
+
+import io.capstan.core.policy.AccessMode;
+import io.capstan.core.policy.Availability;
+import io.capstan.core.policy.FrontendCard;
+import io.capstan.core.random.Randomness;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// A client that uses all modes of a card, each with its own connection and keys.
+final class CardClient implements WorkloadClient {
+    private static final long MAX_PAUSE_MILLIS = 25;
+    private static final long RETRY_MILLIS = 100;
+    private static final double PAIR_SHARE = 0.05;
+
+    private final List<AccessMode> modes;
+    private final List<ModeClient> clients;
+    private final Optional<AccessMode> modeOfPairs;
+    private final LiveWorkload.RunContext run;
+    private final Randomness random;
+
+    CardClient(
+            int number,
+            FrontendCard card,
+            Function<AccessMode, ModeClient> open,
+            LiveWorkload.RunContext run) {
+        this.run = run;
+        modes = card.modes();
+        clients = modes.stream().map(open).toList();
+        modeOfPairs =
+                card.promises().stream()
+                        .filter(promise -> promise.kind() == Availability.Kind.SEVERAL_ROWS)
+                        .map(Availability::mode)
+                        .findFirst();
+        random = new Randomness(run.seed()).stream("modes " + number);
+    }
+
+    ModeClient in(AccessMode mode) {
+        return clients.get(modes.indexOf(mode));
+    }
+
+    @Override
+    public void work() throws InterruptedException {
+        long pauseMillis = 0;
+        while (!run.recorder().isFull() && !run.stop().await(pauseMillis, TimeUnit.MILLISECONDS)) {
+            Optional<String> failure =
+                    modeOfPairs.isPresent() && random.chance(PAIR_SHARE)
+                            ? in(modeOfPairs.get()).putPair()
+                            : clients.get(random.below(clients.size())).next();
+            pauseMillis = failure.isPresent() ? RETRY_MILLIS : random.below(MAX_PAUSE_MILLIS);
+        }
+    }
+
+    @Override
+    public boolean isServedWithin(Duration time) throws InterruptedException {
+        for (ModeClient client : clients)
+            if (lastFailure(time, client::probe).isPresent()) return false;
+        return true;
+    }
+
+    @Override
+    public Optional<String> findUnreadableKey(List<String> keys, Duration time)
+            throws InterruptedException {
+        ModeClient reader = in(strongest());
+        for (String key : keys)
+            if (lastFailure(time, () -> reader.finalRead(key)).isPresent()) return Optional.of(key);
+        return Optional.empty();
+    }
+
+    private AccessMode strongest() {
+        return modes.stream()
+                .filter(mode -> mode.isLinearizable() || mode.seesAcknowledged())
+                .max(Comparator.comparing(AccessMode::isLinearizable))
+                .orElse(modes.getFirst());
+    }
+
+    /// Repeats the attempt for this time; empty as soon as one succeeds.
+    static Optional<String> lastFailure(Duration time, Supplier<Optional<String>> attempt)
+            throws InterruptedException {
+        long endNanos = System.nanoTime() + time.toNanos();
+        while (true) {
+            Optional<String> failure = attempt.get();
+            if (failure.isEmpty() || System.nanoTime() - endNanos > 0) return failure;
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        }
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(ModeClient::close);
+    }
+}

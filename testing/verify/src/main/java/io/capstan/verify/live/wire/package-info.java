@@ -1,0 +1,6 @@
+/// Small clients of SQL, CQL, DynamoDB and etcd. They never retry, so each outcome is that of one
+/// request.
+@NullMarked
+package io.capstan.verify.live.wire;
+
+import org.jspecify.annotations.NullMarked;
