@@ -12,7 +12,7 @@
   <artifactId>capstan-sqlstore</artifactId>
   <name>Capstan SQL store: keeps SQL's rows in the cluster</name>
   <dependencies>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-serving</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql-engine</artifactId></dependency>
   </dependencies>
 </project>

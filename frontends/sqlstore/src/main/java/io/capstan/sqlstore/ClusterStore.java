@@ -3,7 +3,6 @@ package io.capstan.sqlstore;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.HeldVersions;
 import io.capstan.client.net.SystemGroupGrowth;
 import io.capstan.client.net.Table;
@@ -20,7 +19,6 @@ import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
-import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -30,6 +28,7 @@ import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.sql.notification.Inbox;
 import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
@@ -69,6 +68,8 @@ public final class ClusterStore implements KvDatabase {
     private final NotificationFeeds notifications;
     private final RecentOutages outages;
     private final LoopWaits loop;
+    private final CounterTotals counters;
+    private final WriteWindows windows = new WriteWindows();
     private final RememberedProofs proofs = new RememberedProofs();
 
     /// Creates a store that calls `onWrite` whenever it commits or sends a write.
@@ -96,6 +97,7 @@ public final class ClusterStore implements KvDatabase {
         nodeLocks = new NodeLocks(client);
         outages = new RecentOutages(client.runtime());
         loop = new LoopWaits(client.runtime());
+        counters = new CounterTotals(client.runtime());
     }
 
     @Override
@@ -170,6 +172,18 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public ProtocolRegistry protocols() {
         return keyspaces.protocols();
+    }
+
+    @Override
+    public KvCells cells(String main, WaitLimit limit) {
+        return new ClusterCells(
+                client,
+                keyspaces,
+                counters,
+                windows,
+                new CellRequests(client.runtime(), loop, limit),
+                main,
+                onWrite);
     }
 
     @Override
@@ -283,22 +297,9 @@ public final class ClusterStore implements KvDatabase {
         return updates.getAndUpdate(keyspace, key, change, limit);
     }
 
-    /// All sessions of a node share its client. If that has seen a write which is lost, one
-    /// statement is told; otherwise nobody could read the shard here until the node restarts.
     private <T> T read(String keyspace, Function<Table, T> read) {
-        return keyspaces.call(() -> {
-            Table table = table(keyspace);
-            try {
-                return read.apply(table);
-            } catch (CapstanException failure) {
-                if (!failure.is(ErrorCode.HISTORY_LOST)) throw failure;
-                client.forgetLostWrites(table.entry());
-                throw new KvException(
-                        KvException.Kind.UNAVAILABLE,
-                        ErrorCode.HISTORY_LOST
-                                + ": writes to this table that were made or read through this node are lost, as its guarantee card allows; check the latest ones. Further statements read what has survived");
-            }
-        });
+        Table table = keyspaces.call(() -> table(keyspace));
+        return keyspaces.read(table, () -> read.apply(table));
     }
 
     private Table table(String keyspace) {

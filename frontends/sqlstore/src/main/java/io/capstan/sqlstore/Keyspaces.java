@@ -253,6 +253,21 @@ public final class Keyspaces {
         }
     }
 
+    /// All sessions of a node share its client. If that has seen a write which is lost, one
+    /// statement is told; otherwise nobody could read the shard here until the node restarts.
+    <T> T read(Table table, Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (CapstanException failure) {
+            if (!failure.is(ErrorCode.HISTORY_LOST)) throw translate(failure);
+            run(() -> client.forgetLostWrites(table.entry()));
+            throw new KvException(
+                    KvException.Kind.UNAVAILABLE,
+                    ErrorCode.HISTORY_LOST
+                            + ": writes to this table that were made or read through this node are lost, as its guarantee card allows; check the latest ones. Further statements read what has survived");
+        }
+    }
+
     KvException translate(CapstanException failure) {
         if (failure.is(ErrorCode.UNKNOWN_TABLE)) forget();
         return StoreFailures.translate(failure);

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Tables without transactions after BEGIN.
+/// Tables with neither transactions nor cells after BEGIN.
 class QuorumBlocksTest extends SimulatedSqlCases {
     private static final String ADD = "update cart set n = n + 1 where id = 1";
     private static final String READ = "select n from cart where id = 1";
@@ -27,7 +27,7 @@ class QuorumBlocksTest extends SimulatedSqlCases {
         run(
                 app,
                 "create table cart (id int primary key, n int) with (conflict = lww, shards = 3, "
-                        + options
+                        + (options.contains("conditional") ? options : options + ", ttl = '1h'")
                         + ")",
                 "create table orders (id int)",
                 "insert into cart values (1, 0)");

@@ -22,6 +22,7 @@ import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.memory.TemporaryFiles;
 import io.capstan.sql.session.Engine;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sqlstore.BatchReplay;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.SqlTableNames;
@@ -61,6 +62,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private final CapstanClient client;
     private final ClusterStore store;
     private final VersionCopies copies;
+    private final BatchReplay batches;
     private final NodeLoop loop;
     private final List<SqlJob> jobs;
 
@@ -94,6 +96,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
+        batches = new BatchReplay(client, keyspaces);
+        Thread.ofVirtual().name("sql-batch-replay").start(batches::maintain);
         loop = new NodeLoop(node.loop());
         var quiet = new ClusterStore(client, keyspaces, copies, () -> {});
         String cleans = "remove the rows that SQL no longer uses";
@@ -179,6 +183,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         loop.close();
         jobs.forEach(SqlJob::stop);
         copies.stop();
+        batches.stop();
         client.close();
     }
 }

@@ -150,6 +150,10 @@ public enum Feature {
     /// go on writing it.
     TABLE_FENCES(14),
 
+    /// SQL tables that merge by column, and cells in multi-primary tables. An older node could read
+    /// neither.
+    SQL_CELLS(14),
+
     /// Removals of nodes that start moves and can be paused, and the jobs of front ends. An older
     /// node would fail those moves, and ignore a pause.
     MORE_JOBS(14);

@@ -84,9 +84,7 @@ public final class QuorumOptions {
                 new QuorumPolicy(
                         replicaCount("read_quorum"),
                         replicaCount("write_quorum"),
-                        given.value("conflict").filter("cells"::equals).isPresent()
-                                ? CellOptions.checked(given)
-                                : conflict(given),
+                        conflict(given),
                         ttl(given),
                         given.isOn("conditional"),
                         given.isOn("sloppy"));
@@ -140,9 +138,7 @@ public final class QuorumOptions {
             case "lww" -> ConflictRule.LWW;
             case "siblings" -> ConflictRule.SIBLINGS;
             case "crdt" -> ConflictRule.CRDT;
-            case "cells" ->
-                    throw new InvalidOptionException(
-                            "conflict=cells needs replication=quorum", "conflict=lww");
+            case "cells" -> CellOptions.checked(given);
             default ->
                     throw new InvalidOptionException(
                             "conflict cannot be '" + value + "'", "conflict=lww");

@@ -87,7 +87,9 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
         if (policy.quorum().filter(quorum -> quorum.conflict() == ConflictRule.CRDT).isPresent())
             return catalog.versionRefusal(Feature.CRDTS, "conflict=crdt");
         if (policy.quorum().filter(quorum -> quorum.conflict() == ConflictRule.CELLS).isPresent())
-            return catalog.versionRefusal(Feature.CELLS, "conflict=cells");
+            return catalog.versionRefusal(
+                    policy.describesProtocol() ? Feature.SQL_CELLS : Feature.CELLS,
+                    "conflict=cells");
         if (policy.has(Trait.IN_MEMORY))
             return catalog.versionRefusal(Feature.MEMORY_TABLES, "durability=memory");
         if (policy.describesProtocol())

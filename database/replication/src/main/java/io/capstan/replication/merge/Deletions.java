@@ -33,14 +33,14 @@ final class Deletions {
         try {
             return RecordedWrites.decode(value).parts().stream()
                     .flatMap(part -> part.rows().stream())
-                    .allMatch(put -> deletes(put, ConflictRule.CELLS));
+                    .allMatch(put -> hasNoValue(Cells.decodeUntrusted(put.value()), false));
         } catch (MalformedDataException | IllegalArgumentException _) {
             return false;
         }
     }
 
     private static boolean deletes(VersionedRow row, ConflictRule rule) {
-        if (rule == ConflictRule.CELLS) return hasNoValue(CellRows.cellsOf(row));
+        if (rule == ConflictRule.CELLS) return hasNoValue(CellRows.cellsOf(row), true);
         return rule == ConflictRule.LWW
                 && row.versions().stream()
                         .flatMap(version -> version.value().stream())
@@ -53,12 +53,16 @@ final class Deletions {
             return write instanceof Mutation.Put put && areRecordedIn(put.value());
         return rule == ConflictRule.CELLS
                 && write instanceof Mutation.Put put
-                && hasNoValue(Cells.decodeUntrusted(put.value()));
+                && hasNoValue(Cells.decodeUntrusted(put.value()), true);
     }
 
-    private static boolean hasNoValue(Cells cells) {
+    private static boolean hasNoValue(Cells cells, boolean mayBeRecord) {
         return cells.all().stream()
                 .noneMatch(cell ->
-                        cell.kind() == Cell.Kind.VALUE || cell.kind() == Cell.Kind.INCREMENT);
+                        (cell.kind() == Cell.Kind.VALUE
+                                        && !(mayBeRecord
+                                                && cell.column() == Cell.ROW
+                                                && areRecordedIn(cell.value())))
+                                || cell.kind() == Cell.Kind.INCREMENT);
     }
 }

@@ -10,6 +10,7 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.log.FetchRequest;
 import io.capstan.kernel.log.FetchResult;
@@ -108,6 +109,25 @@ public final class SiblingWrites {
     /// The most values that a write has left in one row since the start.
     public int maxValues() {
         return replacement.maxValues();
+    }
+
+    /// Most writes of cells need no rows, and are `ready` at once.
+    public void writeCells(
+            Request request, Command.ConditionalWrite operation, PreparedWriteHandler ready) {
+        CellWrite write;
+        try {
+            write = CellWrite.of(operation);
+        } catch (MalformedDataException invalid) {
+            state.refuse(
+                    request.id(),
+                    ErrorCode.MALFORMED,
+                    "a table with conflict=cells takes only puts of cells ("
+                            + invalid.getMessage()
+                            + "); write it with CQL or SQL");
+            return;
+        }
+        if (write.needsRows()) readRows(request, operation);
+        else ready.write(request, operation, write::toRows);
     }
 
     public void readRows(Request request, Command.ConditionalWrite operation) {

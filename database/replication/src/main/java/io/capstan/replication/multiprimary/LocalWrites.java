@@ -73,6 +73,8 @@ final class LocalWrites {
         if (refused.isPresent()) state.out.reply(request.id(), refused.get());
         else if (state.policy.conflict() == ConflictRule.LWW)
             accept(request, operation, header -> header.rows(operation));
+        else if (state.policy.conflict() == ConflictRule.CELLS)
+            siblingWrites.writeCells(request, operation, this::accept);
         else siblingWrites.readRows(request, operation);
     }
 

@@ -6,6 +6,7 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.time.LatestWrites;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.log.FetchRequest;
 import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.merge.MerkleTree;
@@ -131,7 +132,7 @@ final class RowComparison {
         List<VersionedRow> newer = new ArrayList<>();
         for (VersionedRow row : answer.found().rows()) {
             VersionedRow here = ours.get(row.key());
-            if (here == null || !state.policy.conflict().merge(here, row).equals(here))
+            if (here == null || !CellRows.merge(state.policy.conflict(), here, row).equals(here))
                 newer.add(row);
         }
         if (newer.isEmpty()) return;

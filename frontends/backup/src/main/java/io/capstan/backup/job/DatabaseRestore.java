@@ -9,10 +9,11 @@ import io.capstan.backup.row.SavedRow;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.shard.PartitionLayout;
-import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StoredCatalog;
@@ -199,11 +200,15 @@ final class DatabaseRestore {
     }
 
     /// Counts the rows that the catalog before or after shows, whether or not they are stored.
-    BiConsumer<SavedRow, SavedRow> counter(Partitioning partitioning, RestoreChanges into) {
+    BiConsumer<SavedRow, SavedRow> counter(TablePolicy policy, RestoreChanges into) {
         Set<Integer> before = rowStorage(present);
         Set<Integer> after = rowStorage(saved);
         return (current, wanted) -> {
-            Bytes key = PartitionedKeys.original(partitioning.key(wanted.routingKey()));
+            Bytes key =
+                    policy.keepsPrefixes()
+                            ? CellLayout.sqlKey(wanted.routingKey())
+                            : PartitionedKeys.original(
+                                    policy.partitioning().key(wanted.routingKey()));
             int storageId = key.length() < Integer.BYTES ? 0 : key.intAt(0);
             into.count(
                     !current.isDeleted() && before.contains(storageId),

@@ -24,8 +24,10 @@ import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.kernel.program.Deadline;
+import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.VersionCopy;
+import io.capstan.sql.store.Keyspace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -392,7 +394,7 @@ public final class RestoreJob {
 
     private BiConsumer<SavedRow, SavedRow> counter(String table, RestoreChanges into) {
         DatabaseRestore database = databaseOf(table).orElse(null);
-        if (database != null) return database.counter(policyOf(table).partitioning(), into);
+        if (database != null) return database.counter(policyOf(table), into);
         return (current, wanted) ->
                 into.count(!current.isDeleted(), !wanted.isDeleted(), current.equals(wanted));
     }
@@ -407,6 +409,7 @@ public final class RestoreJob {
             String step, String name, SavedTable saved, BiConsumer<SavedRow, SavedRow> action) {
         progress.begin(step + " " + name, saved.rows(), "rows");
         boolean isSql = databaseOf(name).isPresent();
+        boolean hasCells = Keyspace.of(name, policyOf(name)).hasCells();
         RowCursor current =
                 existing.containsKey(name)
                         ? new CurrentRows(client, client.table(name)).read()
@@ -420,7 +423,9 @@ public final class RestoreJob {
                     if (SagaRows.isLease(name, key)) {
                         if (!before.isDeleted())
                             action.accept(before, new SavedRow(wanted.routingKey(), List.of()));
-                    } else if (!isSql || !isEnginesOwn(key, wanted)) action.accept(before, wanted);
+                    } else if (!isSql
+                            || !isEnginesOwn(hasCells ? CellLayout.sqlKey(key) : key, wanted))
+                        action.accept(before, wanted);
                 });
     }
 

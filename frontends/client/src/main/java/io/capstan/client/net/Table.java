@@ -6,6 +6,7 @@ import io.capstan.client.RequestResult;
 import io.capstan.client.Requests;
 import io.capstan.client.Wish;
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
@@ -262,7 +263,9 @@ public final class Table {
         } while (!after.isEmpty());
     }
 
-    CompletionStage<Outcome.Done> read(Query query, ReadOptions options) {
+    /// Any query; the keys of a get must lie in one shard.
+    @Internal
+    public CompletionStage<Outcome.Done> read(Query query, ReadOptions options) {
         return ask(query, options, deadline(options))
                 .thenApply(read -> CapstanClient.done(read.result()));
     }

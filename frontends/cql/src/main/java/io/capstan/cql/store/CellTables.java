@@ -166,7 +166,7 @@ record CellTables(TableRequests requests) {
     Promise<Nothing> declareOwnTables() {
         List<AdminOperation.ClusterAdminOperation> steps = new ArrayList<>();
         if (view().allows(Feature.DECLARED_REPLICAS))
-            view().table(BatchLog.TABLE)
+            view().table(BatchTable.TABLE)
                     .filter(log -> view().declaredReplicas(log.id()).isEmpty())
                     .ifPresent(log ->
                             steps.add(
@@ -175,7 +175,7 @@ record CellTables(TableRequests requests) {
                                             DeclaredReplicas.OPTION,
                                             DeclaredReplicas.of(
                                                             Math.max(
-                                                                    BatchLog.REPLICATION.total(),
+                                                                    BatchTable.REPLICATION.total(),
                                                                     log.policy().replicas()))
                                                     .optionValue())));
         for (TableEntry table : view().tables("cql.")) {

@@ -58,7 +58,7 @@ public final class ClusterRowStore implements RowStore {
     /// The batch log is made now, so that it is there when the cluster is cut in two.
     @Override
     public Promise<Nothing> create(String table, DeclaredReplicas replication) {
-        return new BatchLog(requests)
+        return new BatchTable(requests)
                 .log()
                 .then(_ -> new CellTables(requests).create(table, replication));
     }
@@ -92,9 +92,9 @@ public final class ClusterRowStore implements RowStore {
                         ? StoreOutcome.Step.SIMPLE
                         : logged ? StoreOutcome.Step.BATCH : StoreOutcome.Step.UNLOGGED_BATCH;
         if (refusal instanceof StoreOutcome.Unavailable && level == Level.ANY && !counts)
-            return new BatchLog(requests).postpone(writes, step);
+            return new BatchTable(requests).postpone(writes, step);
         if (refusal != null) return StoreFailure.of(refusal);
-        if (needsLog) return new BatchLog(requests).write(writes, level, step);
+        if (needsLog) return new BatchTable(requests).storeAndWrite(writes, level, step);
         return writer.write(writes, level, counts ? StoreOutcome.Step.COUNTER : step);
     }
 

@@ -9,6 +9,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.serving.batch.BatchLog;
 import io.capstan.serving.cluster.ClusterView;
 import io.capstan.serving.cluster.GatewayLoop;
 import java.time.Duration;
@@ -23,7 +24,6 @@ import java.util.function.Supplier;
 ///
 /// Every gateway does it, since any may be cut off; writing twice changes nothing.
 final class Replay {
-    private static final Duration BATCH_INTERVAL = Duration.ofSeconds(5);
 
     /// The next serial operation completes a register anyway, and there may be many.
     static final Duration REGISTER_INTERVAL = Duration.ofMinutes(2);
@@ -48,10 +48,10 @@ final class Replay {
     }
 
     void start() {
-        every(BATCH_INTERVAL, new CellTables(requests)::declareOwnTables);
+        every(BatchLog.INTERVAL, new CellTables(requests)::declareOwnTables);
         every(
-                BATCH_INTERVAL,
-                () -> scanAll(view.table(BatchLog.TABLE).stream().toList(), this::replayBatch));
+                BatchLog.INTERVAL,
+                () -> scanAll(view.table(BatchTable.TABLE).stream().toList(), this::replayBatch));
         every(REGISTER_INTERVAL, this::replayRegisters);
     }
 
@@ -63,55 +63,13 @@ final class Replay {
                 .whenDone(_ -> {}, loop::reportDefect);
     }
 
-    /// A replica that was away may show a batch that is long done, and whose rows were deleted
-    /// since. So a majority is asked first.
     private Promise<?> replayBatch(TableEntry log, Row row) {
-        RowWrite.Stored batch = RowWrite.Stored.decode(row.value());
-        if (batch == null || !isOld(batch.time())) return Promise.done();
-        return requests.read(log, row.key(), Requests.get(row.key()), Level.QUORUM)
-                .then(found -> Promise.forEach(found.rows(), each -> completeBatch(log, each)));
-    }
-
-    private Promise<?> completeBatch(TableEntry log, Row row) {
-        RowWrite.Stored batch = RowWrite.Stored.decode(row.value());
-        if (batch == null) return Promise.done();
-        return StoreFailure.outcomeOf(complete(batch.writes()))
-                .then(outcome -> {
-                    if (outcome instanceof StoreOutcome.Done)
-                        new BatchLog(requests).delete(log, row.key());
-                    return outcome instanceof StoreOutcome.Invalid
-                            ? completeRowByRow(log, row.key(), batch)
-                            : Promise.done();
-                });
-    }
-
-    /// A full row keeps its write in the log until it has room. The others leave the log, or they
-    /// would come back after a later deletion is forgotten. Entries of indexes precede their rows.
-    private Promise<Nothing> completeRowByRow(TableEntry log, Bytes key, RowWrite.Stored batch) {
-        List<RowWrite> all = batch.writes().stream().flatMap(RowWrite::rowByRow).toList();
-        List<RowWrite> waiting = new ArrayList<>();
-        return Promise.forEach(
-                        all,
-                        write ->
-                                completeOrKeep(write, waiting)
-                                        .then(_ -> requests.node().loop().pause(Duration.ZERO)))
-                .map(done -> {
-                    if (waiting.size() < all.size())
-                        new BatchLog(requests)
-                                .reduce(log, key, new RowWrite.Stored(batch.time(), waiting));
-                    return done;
-                });
-    }
-
-    private Promise<Nothing> completeOrKeep(RowWrite write, List<RowWrite> waiting) {
-        Supplier<Promise<Nothing>> keep =
-                () -> {
-                    waiting.add(write);
-                    return Promise.done();
-                };
-        return waiting.stream().anyMatch(each -> each.role() == RowWrite.Role.INDEX_ENTRIES)
-                ? keep.get()
-                : complete(List.of(write)).recover(StoreFailure.class, _ -> keep.get());
+        return BatchTable.recordIn(row)
+                .filter(record -> BatchLog.isAbandoned(record, requests.node().loop().wallMillis()))
+                .map(record ->
+                        new BatchLog<>(new BatchTable(requests))
+                                .replay(new BatchTable.Entry(log, row.key()), record))
+                .orElse(Promise.of(false));
     }
 
     /// The table of registers is younger than its table, so a catalog that has only it is not late.

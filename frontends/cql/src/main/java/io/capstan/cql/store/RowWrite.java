@@ -14,7 +14,6 @@ import io.capstan.kernel.cell.RowRoom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Encoded cells for rows of one partition, as many as one request takes. Writing them again
@@ -42,10 +41,6 @@ record RowWrite(String table, Role role, List<Mutation.Put> rows) {
                 rows.stream()
                         .map(row -> new Mutation.Put(row.key(), row.value(), context))
                         .toList());
-    }
-
-    Stream<RowWrite> rowByRow() {
-        return rows.stream().map(row -> new RowWrite(table, role, List.of(row)));
     }
 
     /// The writes of the updates and of their indexes.
@@ -138,7 +133,7 @@ record RowWrite(String table, Role role, List<Mutation.Put> rows) {
             }
         }
 
-        private static RowWrite writeOf(RecordedWrites.Part part) {
+        static RowWrite writeOf(RecordedWrites.Part part) {
             if (part.role() > Role.INDEX_ENTRIES.ordinal())
                 throw new MalformedDataException("not a stored write");
             return new RowWrite(part.table(), Role.values()[part.role()], part.rows());

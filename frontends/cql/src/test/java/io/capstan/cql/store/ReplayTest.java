@@ -16,7 +16,7 @@ class ReplayTest {
         StoredTable table = stores.create("cql.k.t", false);
         GatewayNode node = stores.cluster.gateways().node(1);
         var log =
-                new BatchLog(
+                new BatchTable(
                         new TableRequests(
                                 node, node.cluster(), new LiveReplicas(node.view()), 1 << 20));
         for (int column = 1; column <= 4; column++) {
@@ -29,11 +29,11 @@ class ReplayTest {
             stores.cluster.runFor(Duration.ofMillis(10));
         }
         stores.cluster.runFor(Duration.ofSeconds(12));
-        assertThat(stores.stored(1, BatchLog.TABLE)).hasSize(1);
+        assertThat(stores.stored(1, BatchTable.TABLE)).hasSize(1);
 
         stores.write(1, Level.ONE, set(table, "full", "", 1, "small", 2));
         stores.cluster.runFor(Duration.ofSeconds(6));
-        assertThat(stores.stored(1, BatchLog.TABLE)).isEmpty();
+        assertThat(stores.stored(1, BatchTable.TABLE)).isEmpty();
         for (String key : List.of("full", "other"))
             assertThat(stores.read(1, Level.ONE, partition(table, key)).getFirst().contains(" 4="))
                     .isTrue();

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.layout.StoredCatalog.Stage;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import java.util.List;
@@ -94,7 +95,12 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
     }
 
     private void publish(TableDefinition table) {
-        writeEntry(table.withVersion(version()));
+        TableDefinition restored = table.withVersion(version());
+        // Its rows and entries were saved at different times.
+        for (IndexDefinition index : table.allIndexes())
+            if (table.hasCells() && !index.isPrimary())
+                restored = restored.with(index.with(IndexDefinition.State.FILLING));
+        writeEntry(restored);
         writeVersionRow(table, Bytes.ofLong(version()));
     }
 

@@ -90,12 +90,7 @@ public final class StoredCatalog {
         if (!(entry instanceof TableDefinition table)) return entry;
         TableStorage storage = table.storage();
         Keyspace old = storage.keyspace();
-        var moved =
-                new Keyspace(
-                        main + KeyspaceNames.suffix(old.name()),
-                        old.ordered(),
-                        old.transactional(),
-                        old.conditional());
+        Keyspace moved = old.renamed(main + KeyspaceNames.suffix(old.name()));
         return table.withStorage(new TableStorage(moved, storage.id(), storage.options()));
     }
 

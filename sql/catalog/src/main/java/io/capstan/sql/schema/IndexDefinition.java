@@ -31,7 +31,10 @@ public record IndexDefinition(
         /// The same, just after REINDEX has given it the old storage of another index.
         REPLACED,
         /// Nobody uses it any more.
-        DEAD
+        DEAD,
+        /// Of an available table: valid, but no query reads it until all earlier rows have their
+        /// entries.
+        FILLING
     }
 
     /// Why the index exists. The last two kinds serve foreign keys, and SQL does not show them.
@@ -106,9 +109,9 @@ public record IndexDefinition(
                 State.VALID);
     }
 
-    /// Whether it has exactly the entries of its table's rows.
+    /// Whether it has the entries of its table's rows, or gets them by itself.
     public boolean isValid() {
-        return state == State.VALID;
+        return state == State.VALID || state == State.FILLING;
     }
 
     public boolean isMaintained() {

@@ -8,6 +8,9 @@ import java.util.List;
 
 /// The stored form of a table's definition, within the format of [CatalogCodec].
 final class TableCodec {
+    /// In the place of a boolean, so that an earlier release refuses it.
+    private static final int HAS_CELLS = 2;
+
     private TableCodec() {}
 
     static void write(WireWriter out, TableDefinition table) {
@@ -39,12 +42,20 @@ final class TableCodec {
     private static void writeStorage(WireWriter out, TableStorage storage) {
         Keyspace keyspace = storage.keyspace();
         out.text(keyspace.name()).bool(keyspace.ordered()).bool(keyspace.transactional());
-        out.bool(keyspace.conditional()).varint(storage.id());
+        out.u8(keyspace.hasCells() ? HAS_CELLS : keyspace.conditional() ? 1 : 0)
+                .varint(storage.id());
         FieldCodec.writeList(out, storage.options(), WireWriter::text);
     }
 
     private static TableStorage readStorage(WireReader in) {
-        var keyspace = new Keyspace(in.text(), in.bool(), in.bool(), in.bool());
+        String name = in.text();
+        boolean ordered = in.bool();
+        boolean transactional = in.bool();
+        int kind = in.u8();
+        if (kind > HAS_CELLS)
+            throw new MalformedDataException("keyspace " + name + " is of an unknown kind");
+        var keyspace =
+                new Keyspace(name, ordered, transactional, kind == 1, false, kind == HAS_CELLS);
         return new TableStorage(
                 keyspace, in.varintAsInt(), FieldCodec.readList(in, WireReader::text));
     }

@@ -271,4 +271,9 @@ public record TableDefinition(
     private static <T> List<T> remove(List<T> items, int removed, Function<T, Integer> id) {
         return items.stream().filter(item -> id.apply(item) != removed).toList();
     }
+
+    /// Whether it is an available table, whose rows merge by column.
+    public boolean hasCells() {
+        return storage.keyspace().hasCells();
+    }
 }

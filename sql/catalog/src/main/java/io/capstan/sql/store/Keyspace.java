@@ -4,6 +4,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.core.version.ConflictRule;
 
 /// A key-value table.
 ///
@@ -11,14 +12,29 @@ import io.capstan.core.shard.Partitioning;
 /// @param transactional whether transactions can use it
 /// @param conditional whether it supports compare-and-set
 /// @param isOfGateway whether it holds the rows of DynamoDB, CQL or etcd, which SQL does not show
+/// @param hasCells whether its rows merge by column, and only [KvCells] reaches them
 public record Keyspace(
         String name,
         boolean ordered,
         boolean transactional,
         boolean conditional,
-        boolean isOfGateway) {
+        boolean isOfGateway,
+        boolean hasCells) {
     public Keyspace(String name, boolean ordered, boolean transactional, boolean conditional) {
-        this(name, ordered, transactional, conditional, false);
+        this(name, ordered, transactional, conditional, false, false);
+    }
+
+    public static Keyspace ofCells(String name, boolean ordered) {
+        return new Keyspace(name, ordered, false, false, false, true);
+    }
+
+    public Keyspace renamed(String newName) {
+        return new Keyspace(newName, ordered, transactional, conditional, isOfGateway, hasCells);
+    }
+
+    /// The keyspace as the scans of secondary indexes see it.
+    public Keyspace forIndexes() {
+        return hasCells ? ofCells(name, true) : this;
     }
 
     public static Keyspace of(String name, TablePolicy policy) {
@@ -27,6 +43,10 @@ public record Keyspace(
                 policy.partitioning() == Partitioning.RANGE,
                 policy.has(Trait.TRANSACTIONS),
                 policy.supportsConditions(),
-                GatewayTables.gatewayOf(name, policy.keepsPrefixes()).isPresent());
+                GatewayTables.gatewayOf(name, policy.keepsPrefixes()).isPresent(),
+                name.startsWith("sql.")
+                        && policy.quorum()
+                                .filter(its -> its.conflict() == ConflictRule.CELLS)
+                                .isPresent());
     }
 }

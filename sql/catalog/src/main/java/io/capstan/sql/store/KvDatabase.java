@@ -101,4 +101,7 @@ public interface KvDatabase {
     /// more than once, and must not throw.
     @Nullable Bytes getAndUpdate(
             String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit);
+
+    /// `main` is the keyspace of the database's catalog. No round trip.
+    KvCells cells(String main, WaitLimit limit);
 }

@@ -10,6 +10,7 @@ import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.notification.Inbox;
 import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvIngest;
@@ -149,5 +150,10 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     public @Nullable Bytes getAndUpdate(
             String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit) {
         return store.getAndUpdate(keyspace, key, change, limit);
+    }
+
+    @Override
+    public KvCells cells(String main, WaitLimit limit) {
+        return store.cells(main, limit);
     }
 }

@@ -54,8 +54,8 @@ public final class ConcurrentIndexes {
                 || (statement instanceof Ddl.Reindex reindex && reindex.concurrently());
     }
 
-    /// Nobody else writes a temporary table, so its indexes change in one step.
-    public static boolean namesTemporaryTable(Ddl statement, CatalogNamespace names) {
+    /// The indexes of temporary and available tables change in one step, which stops no writer.
+    public static boolean needsOneStep(Ddl statement, CatalogNamespace names) {
         QualifiedName name =
                 statement instanceof Ddl.CreateIndex create
                         ? create.table()
@@ -65,7 +65,11 @@ public final class ConcurrentIndexes {
         return names.findIndex(name)
                 .map(found -> found.table().oid())
                 .or(() -> names.relation(name.schema(), name.name()).map(Relation::oid))
-                .filter(oid -> SchemaDefinition.isTemporary(oid))
+                .filter(oid ->
+                        SchemaDefinition.isTemporary(oid)
+                                || (names.catalog().entry(oid).orElse(null)
+                                                instanceof TableDefinition table
+                                        && table.hasCells()))
                 .isPresent();
     }
 
@@ -203,7 +207,7 @@ public final class ConcurrentIndexes {
         });
         edit.putOnline(
                 switch (index.state()) {
-                    case VALID, REPLACED -> found.table().with(index.with(State.READY));
+                    case VALID, FILLING, REPLACED -> found.table().with(index.with(State.READY));
                     case READY -> found.table().with(index.with(State.DEAD));
                     case DEAD -> found.table().without(index.oid());
                 });

@@ -70,14 +70,15 @@ record Indexes(SchemaEdit edit) {
                         parts,
                         predicate,
                         !create.nullsNotDistinct());
-        if (create.concurrently() && !table.storage().isTemporary())
+        if (create.concurrently() && !table.storage().isTemporary() && !table.hasCells())
             return Optional.of(edit.addOnline(table.with(oid, traits), index));
         edit.put(table.with(index).with(oid, traits));
         return Optional.of(new SqlCatalog.TableIndex(table, index));
     }
 
     int newStorageId(TableDefinition table, List<IndexDefinition.Part> parts) {
-        if (table.storage().keyspace().transactional()) return edit.newStorageId(table, parts);
+        if (table.storage().keyspace().transactional() || table.hasCells())
+            return edit.newStorageId(table, parts);
         throw SqlException.unsupported("a secondary index on a table without transactions")
                 .withDetail(
                         "Without transactions, a row and its index entry cannot change together.");

@@ -22,6 +22,7 @@ import io.capstan.sql.syntax.Option;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -209,6 +210,8 @@ record PolicyAlteration(SchemaEdit edit) {
                 PolicyOptions.toOptions(new TablePlacement(edit).policyOf(description));
         Map<String, String> actual = PolicyOptions.toOptions(policy);
         for (String name : edit.protocols().optionNames()) {
+            if (Objects.equals(actual.get("conflict"), "cells")
+                    && List.of("conflict", PARTITIONING).contains(name)) continue;
             String value = actual.get(name);
             if (value == null) options.remove(name);
             else if (!value.equals(implied.get(name))) options.put(name, value);

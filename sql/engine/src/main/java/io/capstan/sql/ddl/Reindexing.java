@@ -33,6 +33,7 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
         List<SqlCatalog.TableIndex> targets = new ArrayList<>();
         for (TableDefinition table : namedTables())
             for (IndexDefinition index : table.indexes()) {
+                if (table.hasCells()) continue;
                 if (!index.isValid()) warnOfInvalid(table, index);
                 else if (!index.isPrimary()) targets.add(new SqlCatalog.TableIndex(table, index));
             }
@@ -111,6 +112,10 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
         if (storageIds.isEmpty()) return;
         edit.requireNoDeferredChecks(old, "REINDEX");
         edit.put(table);
+        if (table.hasCells()) {
+            new AvailableTables(edit).fill(table, storageIds);
+            return;
+        }
         edit.change().excludeWriters(old);
         var builder = new TableBuilder(edit.context(), table);
         edit.asOwnerOf(

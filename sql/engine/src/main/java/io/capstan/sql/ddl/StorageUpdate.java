@@ -50,6 +50,7 @@ final class StorageUpdate {
         new TriggerUpkeep(edit, before).run();
         ForeignKeyIndexes.update(edit);
         new DirectoryTables(edit).update(before);
+        new AvailableTables(edit).update(before);
         context.transaction().lockChangedTables();
         List<TableDefinition> surviving =
                 before.tables().stream()
@@ -76,10 +77,21 @@ final class StorageUpdate {
         if (old.equals(table)) return;
         List<Integer> newIndexes = new ArrayList<>(table.storageIds());
         newIndexes.removeAll(old.storageIds());
+        if (table.hasCells()) {
+            new AvailableTables(edit).fill(table, newIndexes);
+            newIndexes.clear();
+        }
         if (newIndexes.isEmpty() && !hasNewNotNull(old, table) && !hasNewCheck(old, table)) return;
         if (edit.change().keepsWriters(table.oid())) {
             edit.asOwnerOf(
                     table, () -> new TableBuilder(context, table).rebuildIndexes(newIndexes));
+            return;
+        }
+        if (table.hasCells()
+                && !edit.change().hasCreated(table.storage().id())
+                && constrainsOnlyNewColumns(old, table)) {
+            edit.asOwnerOf(
+                    table, () -> new TableBuilder(context, table).validateMissingValues(old));
             return;
         }
         edit.change().excludeWriters(old);
@@ -97,6 +109,16 @@ final class StorageUpdate {
                         : context.progress().show("CREATE INDEX", table.oid(), 0, work);
         DeferrableKeys.validate(context, table, storageIds);
         ExclusionChecks.validate(context, table, storageIds);
+    }
+
+    /// Whether the new constraints concern only new columns, which have one value in all earlier
+    /// rows.
+    private static boolean constrainsOnlyNewColumns(TableDefinition old, TableDefinition table) {
+        return !hasNewNotNull(old, table)
+                && table.checks().stream()
+                        .filter(check -> !old.checks().contains(check))
+                        .flatMap(check -> check.condition().columns().stream())
+                        .allMatch(column -> old.position(column) < 0);
     }
 
     private static boolean hasNewNotNull(TableDefinition old, TableDefinition table) {

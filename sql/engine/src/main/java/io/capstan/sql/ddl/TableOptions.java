@@ -2,17 +2,24 @@ package io.capstan.sql.ddl;
 
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
+import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Option;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -42,6 +49,7 @@ record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPl
                     != null) throw StorageOptions.repeated(parts[0]);
         }
         ofPolicy.remove(FILLFACTOR);
+        ofPolicy.keySet().removeIf(MergedColumns::isOption);
         return new TableOptions(ofPolicy, ofPlacement);
     }
 
@@ -49,6 +57,10 @@ record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPl
     /// cannot split, so it begins with several shards.
     Map<String, String> ofNewPolicy(ProtocolRegistry protocols) {
         Map<String, String> byName = new TreeMap<>(ofPolicy);
+        if (protocols
+                .named(byName.getOrDefault("replication", "").toLowerCase(Locale.ROOT))
+                .filter(protocols.withOption("conflict")::contains)
+                .isPresent()) byName.putIfAbsent("conflict", "lww");
         boolean hashed =
                 byName.containsKey("shards")
                         || (protocols.parse(byName) instanceof PolicyCheck.Accepted accepted
@@ -72,6 +84,40 @@ record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPl
         if (conflict == ConflictRule.LWW) return accepted;
         throw SqlException.unsupported("conflict='" + conflict.optionValue() + "' in a SQL table")
                 .withHint("A row has one value in SQL. Use conflict='lww'.");
+    }
+
+    /// What the cluster gets for a new table. Users never see `options`.
+    record StoredPolicy(Map<String, String> options, TablePolicy policy, boolean ordered) {
+        Keyspace keyspace(String name) {
+            Keyspace plain = Keyspace.of(name, policy);
+            return plain.hasCells() ? Keyspace.ofCells(name, ordered) : plain;
+        }
+    }
+
+    /// Rows merge by column, unless an option or the cluster's version needs whole rows.
+    StoredPolicy stored(SchemaEdit edit) {
+        TablePolicy typed = newPolicy(edit.protocols()).policy();
+        boolean ordered = typed.partitioning() == Partitioning.RANGE;
+        Map<String, String> options = ofNewPolicy(edit.protocols());
+        Map<String, String> ofCells = new TreeMap<>(options);
+        ofCells.put("conflict", "cells");
+        ofCells.put("partitioning", "prefix");
+        ofCells.put("shards", Integer.toString(typed.shards()));
+        return typed.quorum().isPresent()
+                        && edit.protocols().parse(ofCells) instanceof PolicyCheck.Accepted cells
+                        && allowsCells(edit)
+                ? new StoredPolicy(ofCells, cells.policy(), ordered)
+                : new StoredPolicy(options, typed, ordered);
+    }
+
+    private static boolean allowsCells(SchemaEdit edit) {
+        try {
+            edit.database().store().require(Feature.SQL_CELLS, "merging by column");
+            return true;
+        } catch (KvException failure) {
+            if (failure.kind() == KvException.Kind.UNSUPPORTED) return false;
+            throw failure;
+        }
     }
 
     static PolicyCheck.Accepted require(PolicyCheck check) {

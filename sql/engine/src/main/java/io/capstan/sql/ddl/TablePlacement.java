@@ -2,12 +2,16 @@ package io.capstan.sql.ddl;
 
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
@@ -28,6 +32,16 @@ record TablePlacement(SchemaEdit edit) {
         TablePolicy policy = accepted.policy();
         Placement placement = options.change(Placement.NONE);
         accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
+        TableOptions.StoredPolicy stored = options.stored(edit);
+        if (!stored.keyspace(newName(oid, false)).hasCells()
+                && written.stream().map(Option::name).anyMatch(MergedColumns::isOption))
+            throw new SqlException(
+                            SqlState.INVALID_PARAMETER_VALUE,
+                            "counters and sets need a table whose rows merge by column")
+                    .withHint(
+                            "Use replication='multi_primary' or 'quorum', without ttl, sloppy, conditional or consistency='linearizable'. It needs cluster version "
+                                    + Feature.SQL_CELLS.since()
+                                    + ".");
         // DirectoryTables replaces this storage once the columns are known.
         if (DirectoryOptions.namesDirectory(options.ofPolicy()))
             return new TableStorage(mainKeyspace(), edit.newId(), texts);
@@ -36,7 +50,7 @@ record TablePlacement(SchemaEdit edit) {
                         && policy.has(Trait.TRANSACTIONS)
                         && placement.isNone();
         Optional<Keyspace> existing = shares ? sharedKeyspace(policy) : Optional.empty();
-        Keyspace keyspace = existing.orElseGet(() -> Keyspace.of(newName(oid, shares), policy));
+        Keyspace keyspace = existing.orElseGet(() -> stored.keyspace(newName(oid, shares)));
         int id = edit.change().newStorageId(keyspace);
         if (existing.isEmpty()) edit.change().recordAsGarbage(List.of(id));
         if (!texts.isEmpty()) {
@@ -44,10 +58,7 @@ record TablePlacement(SchemaEdit edit) {
                     edit.database()
                             .store()
                             .createKeyspace(
-                                    keyspace.name(),
-                                    options.ofNewPolicy(edit.protocols()),
-                                    placement,
-                                    Optional.empty());
+                                    keyspace.name(), stored.options(), placement, Optional.empty());
             edit.notice(Notice.of(card.replace(keyspace.name(), table).stripTrailing()));
         }
         return new TableStorage(keyspace, id, texts).withPlacement(placement);

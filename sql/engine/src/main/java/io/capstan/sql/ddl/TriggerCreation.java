@@ -107,7 +107,7 @@ final class TriggerCreation {
             throw unsupported("\"" + table.name() + "\" is a partitioned table")
                     .withDetail(
                             "ROW triggers with transition tables are not supported on partitioned tables.");
-        if (!table.storage().keyspace().transactional())
+        if (!table.storage().keyspace().transactional() && !table.hasCells())
             throw SqlException.unsupported("a trigger on a table without transactions")
                     .withDetail("A trigger that fails could not undo the change.");
     }

@@ -87,6 +87,11 @@ final class ConflictClause {
 
     /// Begins one run, which inserts through `inserts`.
     Run open(Execution execution, RowChanges inserts) {
+        if (set != null && table.hasCells())
+            ((WriteContext) execution.context())
+                    .transaction()
+                    .availableWrites()
+                    .updateOnConflict(table, set.columns());
         return new Run(
                 execution,
                 (TableChanges) inserts,

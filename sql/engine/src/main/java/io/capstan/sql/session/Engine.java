@@ -25,6 +25,7 @@ import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.statistics.StatisticsCache;
 import io.capstan.sql.table.transaction.CatalogCache;
 import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.IndexFilling;
 import io.capstan.sql.table.transaction.StorageCleaner;
 import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
@@ -125,8 +126,10 @@ public final class Engine {
     /// whether all is removed.
     public boolean removeUnusedStorage(KvDatabase store, WaitLimit limit) {
         boolean finished = true;
-        for (Database database : databases(store, limit))
+        for (Database database : databases(store, limit)) {
             finished &= new StorageCleaner(database).run();
+            if (database.hasAvailableTables()) finished &= new IndexFilling(database).run();
+        }
         return finished;
     }
 

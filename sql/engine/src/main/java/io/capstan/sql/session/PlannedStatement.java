@@ -16,6 +16,7 @@ import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.transaction.IndexFilling;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import java.util.List;
@@ -156,14 +157,23 @@ final class PlannedStatement implements PreparedStatement {
     /// `last` says that the implicit transaction ends after this statement.
     StatementResult run(@Nullable Object[] parameters, boolean last) {
         requireAllowed();
-        if (statement instanceof Ddl ddl
-                && ConcurrentIndexes.handles(ddl)
-                && !(context.database().temporary().exist()
-                        && ConcurrentIndexes.namesTemporaryTable(ddl, context.names())))
+        if (statement instanceof Ddl ddl && ConcurrentIndexes.handles(ddl) && !needsOneStep(ddl))
             return new OnlineSession(session).run(ddl);
         if (!StatementPlanner.needsStore(statement)) return currentPlan().run(parameters);
         StatementRunner.Mode mode = mode(last);
-        return hasRun(session.runner().run(mode, () -> attempt(parameters, mode)));
+        StatementResult result =
+                hasRun(session.runner().run(mode, () -> attempt(parameters, mode)));
+        if (mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE
+                && (statement instanceof Ddl.CreateIndex || statement instanceof Ddl.Reindex))
+            new IndexFilling(context.database()).completeLatest(context.settings()::notice);
+        return result;
+    }
+
+    private boolean needsOneStep(Ddl ddl) {
+        if (context.state().started() == null) {
+            var _ = context.database().newestCatalogOf(context.database().name());
+        }
+        return ConcurrentIndexes.needsOneStep(ddl, context.names());
     }
 
     boolean canLockAsFetched() {

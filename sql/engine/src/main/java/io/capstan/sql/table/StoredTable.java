@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.cell.CellIndex;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -119,8 +120,13 @@ public final class StoredTable
                             column.number() > lastVisibleNumber));
         }
         definition.primaryKey().ifPresentOrElse(this::addIndex, this::addRowId);
-        for (IndexDefinition index : definition.indexes()) {
-            if (index.isPrimary() || !index.isValid()) continue;
+        for (IndexDefinition declared : definition.indexes()) {
+            IndexDefinition index =
+                    definition.hasCells()
+                            ? CellIndex.of(definition, declared).map(CellIndex::stored).orElse(null)
+                            : declared;
+            if (index == null || index.isPrimary() || index.state() != IndexDefinition.State.VALID)
+                continue;
             if (index.isSimple()) addIndex(index);
             else if (functions != null && !appliesUserOperator(index))
                 addComputedIndex(index, functions);
@@ -213,7 +219,7 @@ public final class StoredTable
                 parts,
                 index.isPrimary(),
                 index.isUnique(),
-                definition.storage().keyspace().ordered());
+                keyspaceOf(index.isPrimary()).ordered());
     }
 
     @Override
@@ -389,6 +395,11 @@ public final class StoredTable
 
     public @Nullable Object[] decode(Bytes key, Bytes value) {
         return format.decode(key, value, allColumns);
+    }
+
+    Keyspace keyspaceOf(boolean primaryKey) {
+        Keyspace keyspace = definition.storage().keyspace();
+        return primaryKey ? keyspace : keyspace.forIndexes();
     }
 
     BitSet allColumns() {

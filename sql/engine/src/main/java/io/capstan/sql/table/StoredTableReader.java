@@ -82,7 +82,7 @@ record StoredTableReader(
         return new RangeScan(
                 store,
                 new RangeScan.Request(
-                        table.definition().storage().keyspace(),
+                        table.keyspaceOf(index.primary()),
                         KeyRanges.union(keys),
                         index.backward(),
                         expectedRows,
@@ -112,11 +112,7 @@ record StoredTableReader(
     @Override
     public @Nullable RowCursor search(TokenQuery query, BitSet columns, Runnable checkInterrupt) {
         List<Bytes> found =
-                new InvertedSearch(
-                                store,
-                                table.definition().storage().keyspace(),
-                                memory,
-                                checkInterrupt)
+                new InvertedSearch(store, table.keyspaceOf(false), memory, checkInterrupt)
                         .run(query);
         if (found == null) return null;
         return decoded(

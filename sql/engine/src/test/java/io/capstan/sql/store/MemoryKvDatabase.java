@@ -119,6 +119,7 @@ public final class MemoryKvDatabase implements KvDatabase {
 
     @Override
     public void require(Feature feature, String what) {
+        if (feature == Feature.SQL_CELLS) throw noCells();
         if (feature.since() > clusterVersion)
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED, what + " needs a newer cluster version");
@@ -352,5 +353,14 @@ public final class MemoryKvDatabase implements KvDatabase {
         if (content == null)
             throw new KvException(KvException.Kind.UNAVAILABLE, "there is no keyspace " + keyspace);
         return content;
+    }
+
+    @Override
+    public KvCells cells(String main, WaitLimit limit) {
+        throw noCells();
+    }
+
+    private static KvException noCells() {
+        return new KvException(KvException.Kind.UNSUPPORTED, "this store keeps whole rows");
     }
 }

@@ -22,6 +22,7 @@ import io.capstan.sql.execution.ScanProgramRunner;
 import io.capstan.sql.session.Engine;
 import io.capstan.sql.session.Environment;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sqlstore.BatchReplay;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.VersionCopies;
@@ -88,6 +89,10 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         store =
                 new ClusterStore(
                         client, new Keyspaces(client, Protocols.REGISTRY), copies, () -> {});
+        startThread(
+                0,
+                new BatchReplay(client, new Keyspaces(client, Protocols.REGISTRY))::maintain,
+                () -> {});
         if (copiesVersions) startThread(COPIER_STALL_CHANCE, copies::maintain, () -> {});
     }
 

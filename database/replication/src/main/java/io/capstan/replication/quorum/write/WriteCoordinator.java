@@ -3,7 +3,6 @@ package io.capstan.replication.quorum.write;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -13,9 +12,7 @@ import io.capstan.core.time.Dot;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.version.ConflictRule;
-import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.log.FetchResult;
-import io.capstan.replication.merge.CellWrite;
 import io.capstan.replication.merge.MutationHeader;
 import io.capstan.replication.merge.SiblingWrites;
 import io.capstan.replication.quorum.handoff.CoordinatorHints;
@@ -91,7 +88,7 @@ public final class WriteCoordinator {
         } else if (state.sizes.isConditional()) {
             registers.change(request, operation);
         } else if (state.policy.conflict() == ConflictRule.CELLS) {
-            writeCells(request, operation);
+            siblingWrites.writeCells(request, operation, this::write);
         } else if (state.policy.conflict() != ConflictRule.LWW) {
             siblingWrites.readRows(request, operation);
         } else if (state.sizes.supportsLinearizable() && !operation.tag().startTimeConfirmed()) {
@@ -99,23 +96,6 @@ public final class WriteCoordinator {
         } else {
             write(request, operation, name -> name.rows(operation));
         }
-    }
-
-    private void writeCells(Request request, Command.ConditionalWrite operation) {
-        CellWrite cells;
-        try {
-            cells = CellWrite.of(operation);
-        } catch (MalformedDataException invalid) {
-            state.refuse(
-                    request.id(),
-                    ErrorCode.MALFORMED,
-                    "a table with conflict=cells takes only puts of cells ("
-                            + invalid.getMessage()
-                            + "); write it with CQL");
-            return;
-        }
-        if (cells.needsRows()) siblingWrites.readRows(request, operation);
-        else write(request, operation, cells::toRows);
     }
 
     /// Whether the ticket was ours.

@@ -98,11 +98,7 @@ public final class AutoAnalyzer {
         Changes unreported = cache.unreported(database.name(), table.oid());
         if (dueAtMicros(rule, seen, unreported) <= database.unixMicros()) {
             Analysis analysis =
-                    Analysis.of(
-                            table,
-                            stored.committedRows(table.storage().keyspace()),
-                            unreported,
-                            database);
+                    Analysis.of(table, stored.committedRows(table), unreported, database);
             CachedStatistics cached = cache.of(database.name(), table.oid());
             // A new table that is still empty will not stay so.
             if (analysis.statistics().rows() > 0 || seen.summaries().containsKey(table.oid()))

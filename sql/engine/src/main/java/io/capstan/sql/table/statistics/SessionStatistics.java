@@ -62,7 +62,7 @@ public final class SessionStatistics {
         ScanSource source =
                 hasOwnRows
                         ? transaction.rows(table)
-                        : new StoredStatistics(database).committedRows(table.storage().keyspace());
+                        : new StoredStatistics(database).committedRows(table);
         Analysis analysis = Analysis.of(table, source, cached.unreported(), database);
         if (hasOwnRows) {
             uncommitted.remove(table.oid());

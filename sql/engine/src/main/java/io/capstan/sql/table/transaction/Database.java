@@ -143,6 +143,15 @@ public final class Database {
         return allowsParallelChanges;
     }
 
+    public boolean hasAvailableTables() {
+        return store.keyspacesAtHand().stream()
+                .anyMatch(each -> each.hasCells() && each.name().startsWith(keyspace + "."));
+    }
+
+    long publishedVersion() {
+        return publishedVersion;
+    }
+
     void endSchemaChange(SqlCatalog published) {
         publishedVersion = published.version();
         cache.offer(name, published);

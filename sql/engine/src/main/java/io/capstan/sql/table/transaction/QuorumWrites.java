@@ -12,7 +12,8 @@ import io.capstan.sql.store.Keyspace;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction's writes to tables without transactions. Outside a block they take effect at once.
+/// A transaction's writes to tables with neither transactions nor cells. Outside a block they take
+/// effect at once.
 ///
 /// Invariant: a block that commits a [HeldWrite] commits nothing else, so it takes effect entirely
 /// or not at all.
@@ -22,6 +23,7 @@ public final class QuorumWrites {
     private final @Nullable Consistency level;
     @Nullable HeldWrite held;
     private boolean hasOtherWrites;
+    private boolean hadTransactionalWrite;
 
     QuorumWrites(SqlTransaction transaction, Isolation isolation, @Nullable Consistency level) {
         this.transaction = transaction;
@@ -46,6 +48,7 @@ public final class QuorumWrites {
         HeldWrite earlier = held == null ? row : held;
         if (hasOtherWrites
                 || transaction.writesOrLocks()
+                || transaction.holdsAvailableRows()
                 || !earlier.keyspace().equals(row.keyspace())
                 || !earlier.key().equals(row.key())) throw HeldWrite.refusalOfMore(row.table());
         held = new HeldWrite(earlier.table(), row.key(), earlier.stored(), row.value());
@@ -55,6 +58,15 @@ public final class QuorumWrites {
     public void noteOtherWrites() {
         requireNoneHeld();
         hasOtherWrites = true;
+    }
+
+    void noteTransactionalWrite() {
+        requireNoneHeld();
+        hadTransactionalWrite = true;
+    }
+
+    boolean mayHaveOtherWrites() {
+        return hasOtherWrites || hadTransactionalWrite;
     }
 
     void requireNoneHeld() {

@@ -87,6 +87,11 @@ public final class SchemaChange {
         return id;
     }
 
+    /// Whether no other transaction knows the storage.
+    public boolean hasCreated(int storageId) {
+        return newStorage.containsKey(storageId);
+    }
+
     /// Makes sure that the storage, and its keyspace if nothing else uses it, are removed if this
     /// transaction never commits.
     public void recordAsGarbage(List<Integer> storageIds) {
@@ -100,6 +105,7 @@ public final class SchemaChange {
     /// Keeps other transactions from committing writes to the table, and moves the snapshot past
     /// all writes that they have committed.
     public void excludeWriters(TableDefinition table) {
+        if (table.hasCells() && hasCreated(table.storage().id())) return;
         if (!table.storage().keyspace().transactional()) {
             throw SqlException.unsupported(
                             "checking or rewriting the rows of non-transactional table \""

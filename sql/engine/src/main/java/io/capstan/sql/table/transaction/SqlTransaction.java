@@ -44,10 +44,13 @@ public final class SqlTransaction {
         private final @Nullable SqlCatalog edited;
         private final TemporaryObjects.Savepoint temporary;
         private final @Nullable HeldWrite held;
+        private final int availableRows;
 
         private Savepoint(SqlTransaction transaction) {
             temporary = transaction.database.temporary().savepoint();
             held = transaction.quorumWrites.held;
+            availableRows =
+                    transaction.available == null ? 0 : transaction.available.held().savepoint();
             writes = transaction.store.savepoint();
             dependencies = transaction.checks.written().size();
             base = transaction.schema.committed();
@@ -70,6 +73,7 @@ public final class SqlTransaction {
     private final TransactionCatalog schema;
     private final SkippedLocks skipped = new SkippedLocks();
     private boolean needsNoCatalogRead;
+    private @Nullable AvailableWrites available;
     private boolean inBlock;
     private boolean protectsTables;
     private boolean hasFixedSnapshot;
@@ -164,12 +168,29 @@ public final class SqlTransaction {
         return quorumWrites;
     }
 
+    public AvailableWrites availableWrites() {
+        if (available == null) available = new AvailableWrites(this, isolation);
+        return available;
+    }
+
+    boolean holdsAvailableRows() {
+        return available != null && !available.held().all().isEmpty();
+    }
+
+    boolean isInBlock() {
+        return inBlock;
+    }
+
+    @Nullable Consistency level() {
+        return level;
+    }
+
     SkippedLocks skippedLocks() {
         return skipped;
     }
 
     public long heapBytes() {
-        return store.heapBytes();
+        return store.heapBytes() + (available == null ? 0 : available.heapBytes());
     }
 
     /// The catalog, with the transaction's own changes.
@@ -189,6 +210,7 @@ public final class SqlTransaction {
         needsNoCatalogRead = false;
         checks.beginStatement();
         quorumRows.clear();
+        if (available != null) available.endStatement();
         store.beginStatement();
         allowRestart(true);
         schema.followOtherSchemaChanges(heldSnapshots > 0);
@@ -197,6 +219,7 @@ public final class SqlTransaction {
 
     /// Starts a statement inside a routine, which sees what has been committed by now.
     public void beginNestedStatement() {
+        if (available != null) available.beginNestedStatement();
         if (isolation != Isolation.READ_COMMITTED) return;
         needsNoCatalogRead = false;
         checks.beginNestedStatement();
@@ -263,6 +286,7 @@ public final class SqlTransaction {
     public void rewind(Savepoint beforeStatement) {
         store.rollbackTo(beforeStatement.writes);
         quorumWrites.held = beforeStatement.held;
+        if (available != null) available.held().rollbackTo(beforeStatement.availableRows);
         database.temporary().rollbackTo(beforeStatement.temporary);
         reads.rewind();
     }
@@ -325,6 +349,7 @@ public final class SqlTransaction {
         if (readsThePast && !isDump)
             throw SqlException.unsupported("AS OF SYSTEM TIME for a table without transactions");
         verifyCatalogAtAnyReplica();
+        if (keyspace.hasCells()) return availableWrites().rows(table);
         return quorumRows.computeIfAbsent(
                 keyspace, _ -> new QuorumRows(this, table, level, inBlock));
     }
@@ -368,7 +393,7 @@ public final class SqlTransaction {
     /// The same for row locks, which conflict with fewer table locks.
     public void dependOnLocks(TableDefinition table) {
         if (table.storage().keyspace().transactional() && !table.storage().isTemporary())
-            quorumWrites.requireNoneHeld();
+            quorumWrites.noteTransactionalWrite();
         if (readsThePast) throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
         if (!TableVersionRow.existsFor(table)
                 || !(schema.committed().entry(table.oid()).orElse(null)
@@ -572,6 +597,7 @@ public final class SqlTransaction {
     public void rollbackTo(Savepoint savepoint) {
         store.rollbackTo(savepoint.writes);
         quorumWrites.held = savepoint.held;
+        if (available != null) available.held().rollbackTo(savepoint.availableRows);
         schema.rollbackTo(savepoint.base, savepoint.edited);
         database.temporary().rollbackTo(savepoint.temporary);
         checks.keepFirstWritten(savepoint.dependencies);
@@ -598,13 +624,20 @@ public final class SqlTransaction {
             dependencies.passSharedFences(schema.committed(), store);
         dependencies.completeTableLocks(schema.committed());
         if (!schema.isChanging()) {
-            commitRows();
+            commitWithAvailableRows(this::commitRows);
             quorumWrites.commit();
             tableLocks.ended(store);
             database.temporary().commit(schema.committed());
             return;
         }
-        schema.commit();
+        commitWithAvailableRows(schema::commit);
+    }
+
+    private void commitWithAvailableRows(Runnable commitStore) {
+        if (!holdsAvailableRows()) commitStore.run();
+        else if (writesOrLocks() || quorumWrites.mayHaveOtherWrites())
+            availableWrites().commitWith(commitStore);
+        else availableWrites().commitAlone(commitStore);
     }
 
     private void commitRows() {
@@ -620,6 +653,7 @@ public final class SqlTransaction {
     }
 
     public void rollback() {
+        if (available != null) available.endStatement();
         database.temporary().rollback();
         tableLocks.ended(store);
         store.rollback();

@@ -122,7 +122,7 @@ public final class StatementView {
     private void keepUnreadTable(TableDefinition table) {
         if (earlier != null
                 && unreadBytes != null
-                && table.storage().keyspace().transactional()
+                && (table.storage().keyspace().transactional() || table.hasCells())
                 && !earlier.containsKey(table.oid())
                 && unreadBytes.putIfAbsent(table.oid(), 0L) == null)
             earlier.put(table.oid(), new TreeMap<>());
@@ -248,6 +248,11 @@ public final class StatementView {
         public KvPage scan(KvScan scan) {
             KvPage page = rows.scan(scan);
             if (earlier.isEmpty()) return page;
+            if (table.hasCells() && scan.from().intAt(0) != table.storage().id()) {
+                Map<Bytes, @Nullable Bytes> values = new TreeMap<>();
+                for (Earlier old : earlier.values()) values.put(old.key(), old.value());
+                return AvailableRows.withEarlierRows(table, scan, page, values);
+            }
             var merged = new TreeMap<Bytes, KvPage.Entry>();
             for (KvPage.Entry entry : page.entries()) merged.put(place(table, entry.key()), entry);
             boolean ordered = table.storage().keyspace().ordered();

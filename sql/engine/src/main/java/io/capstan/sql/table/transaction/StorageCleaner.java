@@ -7,6 +7,9 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
@@ -18,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Removes the rows that DROP, TRUNCATE, table rewrites and aborted loads leave behind. It can stop
@@ -101,14 +106,49 @@ public final class StorageCleaner {
 
     private void remove(Garbage garbage) {
         Map<Integer, String> used = StoredCatalog.storageOf(garbage.catalog());
+        Map<String, TableDefinition> available = new TreeMap<>();
+        for (TableDefinition table : garbage.catalog().tables())
+            if (table.hasCells()) available.put(table.storage().keyspace().name(), table);
+        List<String> withBatches =
+                available.isEmpty() ? List.of() : emptyBatchLogs(garbage, available.keySet());
         for (KvPage.Entry record : garbage.records()) {
             var claim = new Claim(record, garbage.epoch());
             String keyspace = claim.keyspace();
+            if (withBatches.contains(keyspace)) continue;
             if (!keyspace.equals(database.keyspace()) && !used.containsValue(keyspace))
                 dropKeyspace(claim);
+            else if (available.containsKey(keyspace) && !used.containsKey(claim.storageId()))
+                new AvailableStorage(database, available.get(keyspace))
+                        .remove(claim.storageId(), () -> pinIfHeld(claim).isPresent());
             else if (!used.containsKey(claim.storageId()))
                 removeRows(claim, garbage.records().size() <= MAX_RECORDS_FOR_PAUSES);
             deleteIfHeld(claim, database.keyspace(), List.of(record));
+        }
+        if (!withBatches.isEmpty())
+            throw new KvException(KvException.Kind.LOCK_NOT_AVAILABLE, "a replica is away");
+    }
+
+    /// The shards of a dropped table may have batches with rows of other tables. Returns the
+    /// keyspaces that must stay for now.
+    private List<String> emptyBatchLogs(Garbage garbage, Set<String> used) {
+        List<String> dropped =
+                database.store().keyspaces().stream()
+                        .filter(Keyspace::hasCells)
+                        .map(Keyspace::name)
+                        .filter(name ->
+                                !used.contains(name)
+                                        && garbage.records().stream()
+                                                .anyMatch(record ->
+                                                        record.value().utf8().equals(name)))
+                        .toList();
+        if (dropped.isEmpty()) return dropped;
+        try {
+            KvCells cells = database.store().cells(database.keyspace(), database.waitLimit());
+            cells.excludeEarlierWriters(dropped, garbage.catalog().version());
+            cells.completeBatches();
+            return List.of();
+        } catch (KvException _) {
+            return dropped;
         }
     }
 

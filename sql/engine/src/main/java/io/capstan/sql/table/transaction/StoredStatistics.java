@@ -87,7 +87,9 @@ public record StoredStatistics(Database database) {
 
     /// A table's committed rows. Each page or part has a snapshot of its own, so that a slow reader
     /// keeps no old versions alive.
-    public ScanSource committedRows(Keyspace keyspace) {
+    public ScanSource committedRows(TableDefinition table) {
+        if (table.hasCells()) return new AvailableStorage(database, table)::scan;
+        Keyspace keyspace = table.storage().keyspace();
         if (!keyspace.transactional())
             return page -> PartitionedScan.read(page, scan -> database.store().scan(scan, null));
         return new ScanSource() {

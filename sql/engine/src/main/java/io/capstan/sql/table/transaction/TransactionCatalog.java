@@ -261,6 +261,7 @@ public final class TransactionCatalog {
         if (schemaChange != null) schemaChange.forbidLoading(storageIds);
         if (schemaChange != null && schemaChange.movesRowsOf(table)) {
             schemaChange.recordAsGarbage(storageIds);
+            if (table.hasCells()) return new AvailableStorage(database, table);
             return new UnpublishedRows(database.store(), table.storage().keyspace().name());
         }
         return null;
@@ -288,10 +289,19 @@ public final class TransactionCatalog {
                         : new CatalogEdits(base, earlier).applyTo(committed);
     }
 
+    boolean hasCreated(int storageId) {
+        return schemaChange != null && schemaChange.hasCreated(storageId);
+    }
+
+    /// From here on no other schema change can commit.
+    void lockVersion() {
+        adopt(catalogLock.acquireVersion());
+    }
+
     /// Commits the transaction, which has changed the schema.
     void commit() {
         SchemaChange change = Objects.requireNonNull(schemaChange);
-        adopt(catalogLock.acquireVersion());
+        lockVersion();
         checks.catalogLocked();
         change.lockChanged(catalog());
         dependencies.requireVersions(store);

@@ -2,6 +2,7 @@ package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -10,7 +11,9 @@ import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.RowMarkers;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.Domains;
@@ -28,12 +31,17 @@ public final class RowRules {
     private final List<TableColumn> columns;
     private final WriteContext context;
     private final Execution execution;
+    private final List<Integer> sets;
     private int allowedSequenceOid;
 
     public RowRules(WritableTable table, WriteContext context) {
         this.table = table;
         this.columns = table.definition().columns();
         this.context = context;
+        this.sets =
+                table.definition().hasCells()
+                        ? MergedColumns.of(table.definition()).sets()
+                        : List.of();
         this.execution = table.start(context);
     }
 
@@ -67,10 +75,21 @@ public final class RowRules {
     }
 
     void generate(@Nullable Object[] row) {
+        for (int set : sets) sortMembers(row, table.definition().position(set));
         for (int i = 0; i < columns.size(); i++) {
             if (columns.get(i).defaultValue() instanceof ColumnDefault.Generated)
                 row[i] = evaluateDefault(i, row);
         }
+    }
+
+    /// RETURNING and the rest of the transaction see a set as it is stored.
+    private void sortMembers(@Nullable Object[] row, int position) {
+        if (row[position] != null)
+            row[position] =
+                    ArrayValue.of(
+                            new ArrayList<@Nullable Object>(
+                                    RowCells.members(columns.get(position), row[position])
+                                            .values()));
     }
 
     private @Nullable Object defaultValue(int position, @Nullable Object[] row) {

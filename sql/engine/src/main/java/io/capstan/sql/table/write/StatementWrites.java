@@ -64,7 +64,8 @@ public final class StatementWrites {
 
     private TableWriter open(WritableTable table) {
         TableDefinition definition = table.definition();
-        writesOutsideTransaction |= !definition.storage().keyspace().transactional();
+        writesOutsideTransaction |=
+                !definition.storage().keyspace().transactional() && !definition.hasCells();
         if (writesOutsideTransaction && !writers.isEmpty())
             throw SqlException.unsupported(
                     "writing a non-transactional table and another table in one statement");

@@ -124,6 +124,18 @@ public final class TableBuilder {
         }
     }
 
+    /// Checks the constraints that `old` lacks against what its rows have in the columns that it
+    /// lacks.
+    public void validateMissingValues(TableDefinition old) {
+        @Nullable Object[] row = new Object[table.stored().width()];
+        for (int i = 0; i < row.length; i++) row[i] = table.stored().missingValue(i);
+        for (WritableTable.Check check : table.checks())
+            if (check.definition().validated()
+                    && !old.checks().contains(check.definition())
+                    && rules.violates(check, row))
+                throw rules.violations().existingRowFails(check.definition());
+    }
+
     /// Checks that every row has its parent. Writers of the parent are excluded too.
     public void validateForeignKey(ForeignKey key) {
         var link = new TableLink(context.names().catalog(), table.definition(), key);

@@ -75,7 +75,7 @@ public final class WritableTable {
                             .toList();
             indexes =
                     table.allIndexes().stream()
-                            .filter(index -> !index.isPrimary())
+                            .filter(index -> !index.isPrimary() && !table.hasCells())
                             .map(index -> new BoundIndex(table, index, scope))
                             .toList();
         } catch (SqlException error) {

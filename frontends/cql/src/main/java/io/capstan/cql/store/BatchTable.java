@@ -7,37 +7,38 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.request.Operation;
+import io.capstan.core.request.Row;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.cell.RecordedWrites;
+import io.capstan.serving.batch.BatchLog;
 import io.capstan.serving.cluster.GatewayLoop;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/// Makes writes to several partitions all take effect, or none: stores them first, then writes
-/// them, then deletes the record. [Replay] completes the records that remain.
-///
-/// Cassandra's batch log.
-record BatchLog(TableRequests requests) {
+/// The table in which CQL keeps the records of the [BatchLog].
+record BatchTable(TableRequests requests) implements BatchLog.Store<BatchTable.Entry> {
     static final String TABLE = "cql-batches";
     static final DeclaredReplicas REPLICATION = DeclaredReplicas.of(3);
 
     /// Where a batch is stored.
-    private record Entry(TableEntry log, Bytes key) {}
+    record Entry(TableEntry log, Bytes key) {}
 
     /// A timeout names `step`. Drivers repeat a batch after `BATCH_LOG`, so only one that the
     /// client has asked to log may say that.
-    Promise<Nothing> write(List<RowWrite> writes, Level level, StoreOutcome.Step step) {
+    Promise<Nothing> storeAndWrite(List<RowWrite> writes, Level level, StoreOutcome.Step step) {
         var writer = new RowWriter(requests);
         return recordOf(writes)
                 .then(record ->
                         writer.askForRoom(writes, level).then(_ -> store(record, level, step)))
                 .then(entry -> {
                     Promise<Nothing> written = writer.write(writer.promised(writes), level, step);
-                    written.whenDone(_ -> delete(entry.log, entry.key), _ -> {});
                     return StoreFailure.restated(
-                            written, failure -> RowWriter.uncertain(failure, level, step));
+                            new BatchLog<>(this).finish(entry, written),
+                            failure -> RowWriter.uncertain(failure, level, step));
                 });
     }
 
@@ -110,14 +111,47 @@ record BatchLog(TableRequests requests) {
                 .take();
     }
 
-    /// If that fails, the batch is written once more, which changes nothing.
-    void delete(TableEntry log, Bytes key) {
-        change(log, key, Requests.delete(key));
+    @Override
+    public Promise<Optional<RecordedWrites>> confirm(Entry entry, RecordedWrites seen) {
+        return requests.read(entry.log, entry.key, Requests.get(entry.key), Level.QUORUM)
+                .map(found -> found.rows().stream().findFirst().flatMap(BatchTable::recordIn));
     }
 
-    /// Keeps only the writes that still wait.
-    void reduce(TableEntry log, Bytes key, RowWrite.Stored rest) {
-        change(log, key, Requests.put(key, rest.encode()));
+    static Optional<RecordedWrites> recordIn(Row row) {
+        return Optional.ofNullable(RowWrite.Stored.decode(row.value()))
+                .map(_ -> RecordedWrites.decode(row.value()));
+    }
+
+    @Override
+    public Promise<BatchLog.Attempt> write(List<RecordedWrites.Part> parts) {
+        List<RowWrite> writes = parts.stream().map(RowWrite.Stored::writeOf).toList();
+        return requests.node()
+                .loop()
+                .pause(Duration.ZERO)
+                .then(_ ->
+                        StoreFailure.outcomeOf(
+                                new RowWriter(requests).complete(writes, Level.QUORUM)))
+                .map(outcome ->
+                        outcome instanceof StoreOutcome.Done
+                                ? BatchLog.Attempt.WRITTEN
+                                : outcome instanceof StoreOutcome.Invalid
+                                        ? BatchLog.Attempt.ROW_FULL
+                                        : BatchLog.Attempt.UNAVAILABLE);
+    }
+
+    @Override
+    public boolean precedesOthers(RecordedWrites.Part part) {
+        return RowWrite.Stored.writeOf(part).role() == RowWrite.Role.INDEX_ENTRIES;
+    }
+
+    @Override
+    public void delete(Entry entry) {
+        change(entry.log, entry.key, Requests.delete(entry.key));
+    }
+
+    @Override
+    public void replace(Entry entry, RecordedWrites rest) {
+        change(entry.log, entry.key, Requests.put(entry.key, rest.encode()));
     }
 
     private void change(TableEntry log, Bytes key, Operation change) {

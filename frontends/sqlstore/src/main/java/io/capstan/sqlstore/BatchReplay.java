@@ -1,0 +1,162 @@
+package io.capstan.sqlstore;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.kernel.cell.RecordedWrites;
+import io.capstan.placement.ShardRanges;
+import io.capstan.serving.batch.BatchLog;
+import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+
+/// The background task of a node that finds the batches which SQL's commits have left in the
+/// [BatchLog].
+public final class BatchReplay {
+    /// The most shards that one round looks at. The next round goes on after them.
+    private static final int MAX_SHARDS = 128;
+
+    /// A shard that does not answer must not hold up the others.
+    private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+    /// The records in one shard.
+    private record Place(Table home, Bytes prefix) {}
+
+    private final CapstanClient client;
+    private final Keyspaces keyspaces;
+    private final Deque<Place> unvisited = new ArrayDeque<>();
+    private volatile boolean stopped;
+
+    public BatchReplay(CapstanClient client, Keyspaces keyspaces) {
+        this.client = client;
+        this.keyspaces = keyspaces;
+    }
+
+    /// Returns after [#stop].
+    public void maintain() {
+        while (!stopped) {
+            client.runtime().sleep(BatchLog.INTERVAL);
+            if (!stopped) attempt(this::round);
+        }
+    }
+
+    public void stop() {
+        stopped = true;
+    }
+
+    private boolean attempt(Runnable step) {
+        try {
+            keyspaces.run(step);
+            return true;
+        } catch (KvException _) {
+            return false;
+        }
+    }
+
+    private void round() {
+        if (unvisited.isEmpty())
+            unvisited.addAll(places(client.catalog(ReadOptions.at(Consistency.EVENTUAL)).tables()));
+        Map<Place, CompletionStage<CapstanClient.Page>> probes = new LinkedHashMap<>();
+        while (probes.size() < MAX_SHARDS && !unvisited.isEmpty()) {
+            Place place = unvisited.remove();
+            probes.put(
+                    place,
+                    reader(place, false)
+                            .pageAsync(
+                                    place.prefix,
+                                    place.prefix.prefixEnd(),
+                                    1,
+                                    Bytes.EMPTY,
+                                    options(place, false).withDeadline(DEADLINE)));
+        }
+        probes.forEach((place, probe) ->
+                attempt(() -> {
+                    CapstanClient.Page first = StepWaiter.join(probe);
+                    if (!first.rows().isEmpty() || !first.more().isEmpty()) replay(place, false);
+                }));
+    }
+
+    /// Returns whether all batches that the database had are written.
+    boolean completeAll(String main) {
+        List<TableEntry> all = client.tables();
+        keyspaces.forgetUnlessIn(all);
+        return places(
+                        all.stream()
+                                .filter(table -> Keyspaces.mainOf(table.name()).equals(main))
+                                .toList())
+                .stream()
+                .allMatch(place -> replay(place, true));
+    }
+
+    private List<Place> places(List<TableEntry> tables) {
+        List<Place> places = new ArrayList<>();
+        Set<String> databases = new TreeSet<>();
+        for (TableEntry table : tables) {
+            String main = Keyspaces.mainOf(table.name());
+            if (!Keyspace.of(table.name(), table.policy()).hasCells()
+                    || tables.stream().noneMatch(other -> other.name().equals(main))) continue;
+            if (databases.add(main))
+                places.add(new Place(keyspaces.table(main), StorageKeys.BATCHES));
+            for (KeyRange shard : ShardRanges.of(table.policy()))
+                places.add(
+                        new Place(
+                                keyspaces.table(table.name()), CellLayout.batchLog(shard.from())));
+        }
+        return places;
+    }
+
+    private static Table reader(Place place, boolean wantsAll) {
+        return CellBatches.isBesideRows(place.home)
+                ? place.home.withReplicas(wantsAll ? ReplicaCount.ALL : ReplicaCount.ONE)
+                : place.home;
+    }
+
+    private static ReadOptions options(Place place, boolean wantsAll) {
+        return ReadOptions.at(
+                wantsAll && !CellBatches.isBesideRows(place.home)
+                        ? Consistency.LINEARIZABLE
+                        : CellBatches.weakestLevel(place.home));
+    }
+
+    private boolean replay(Place place, boolean wantsAll) {
+        var log = new BatchLog<>(new CellBatches(client, wantsAll));
+        boolean[] isEmpty = {true};
+        reader(place, wantsAll)
+                .scan(
+                        place.prefix,
+                        place.prefix.prefixEnd(),
+                        options(place, wantsAll),
+                        row -> {
+                            RecordedWrites record =
+                                    CellBatches.recordIn(place.home, row).orElse(null);
+                            if (record == null
+                                    || !(wantsAll
+                                            || BatchLog.isAbandoned(
+                                                    record, client.runtime().wallMillis()))) return;
+                            var entry = new CellBatches.Entry(place.home, List.of(row.key()));
+                            if (!attempt(
+                                    () ->
+                                            log.replay(entry, record)
+                                                    .whenDone(
+                                                            isWritten -> isEmpty[0] &= isWritten)))
+                                isEmpty[0] = false;
+                        });
+        return isEmpty[0];
+    }
+}

@@ -1,0 +1,258 @@
+package io.capstan.sqlstore;
+
+import io.capstan.client.Promise;
+import io.capstan.client.ReadOptions;
+import io.capstan.client.RequestResult;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.TableId;
+import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Row;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.RecordedWrites;
+import io.capstan.kernel.cell.RecordedWrites.Part;
+import io.capstan.kernel.cell.RowRoom;
+import io.capstan.serving.batch.BatchLog;
+import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.cell.RowCells;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.store.KvException;
+import io.capstan.sqlstore.CellRequests.ShardRows;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/// Where SQL keeps the records of the [BatchLog]. Its calls block, so their promises have ended
+/// when they return.
+///
+/// A record is in the shard of its first row, and so as available as that. If its transaction has
+/// other writes, it is one of them, in the database's main keyspace. It names tables by their ids,
+/// because names come back after a restore.
+///
+/// A key ends with the batch's id and a number. A large batch beside its rows is staged: records
+/// from 1 on count only while an empty record 0 exists.
+///
+/// @param asksAllReplicas whether no record may be overlooked
+record CellBatches(CapstanClient client, boolean asksAllReplicas)
+        implements BatchLog.Store<CellBatches.Entry> {
+    /// A batch that takes longer to stage is refused. After twice as long its records are removed.
+    private static final Duration MAX_STAGING = Duration.ofMinutes(5);
+
+    private static final int SUFFIX_BYTES = 2 * Long.BYTES + Integer.BYTES;
+
+    /// The records of one batch; a replay has one at a time.
+    record Entry(Table home, List<Bytes> keys) {}
+
+    static boolean isBesideRows(Table home) {
+        return !home.policy().has(Trait.TRANSACTIONS);
+    }
+
+    static Consistency weakestLevel(Table table) {
+        return table.policy().floor().orElse(Consistency.EVENTUAL);
+    }
+
+    List<Mutation.Put> recordsInTransaction(List<ShardRows> writes) {
+        Bytes id = newId(StorageKeys.BATCHES);
+        List<Mutation.Put> rows = new ArrayList<>();
+        for (RecordedWrites record : records(writes))
+            rows.add(new Mutation.Put(key(id, rows.size()), record.encode()));
+        return rows;
+    }
+
+    /// The last one decides the batch.
+    List<ShardRows> recordsBesideRows(List<ShardRows> writes) {
+        Table home = writes.getFirst().table();
+        Bytes first = writes.getFirst().rows().getFirst().key();
+
+        Bytes id = newId(CellLayout.batchLog(CellRequests.shardStart(home, first)));
+        List<RecordedWrites> records = new ArrayList<>(records(writes));
+        if (records.size() > 1) records.addFirst(new RecordedWrites(millis(), List.of()));
+        List<ShardRows> rows = new ArrayList<>();
+        for (RecordedWrites record : records)
+            rows.add(
+                    new ShardRows(
+                            home,
+                            List.of(new Mutation.Put(key(id, rows.size()), asCells(record)))));
+        return rows.reversed();
+    }
+
+    private List<RecordedWrites> records(List<ShardRows> writes) {
+        List<Part> parts =
+                writes.stream()
+                        .map(write ->
+                                new Part(
+                                        Long.toString(write.table().id().value()), 0, write.rows()))
+                        .toList();
+        return CellRequests.inGroups(
+                        parts, part -> part.rows().stream().mapToInt(CellRequests::sizeOf).sum())
+                .stream()
+                .map(group -> new RecordedWrites(millis(), group))
+                .toList();
+    }
+
+    private long millis() {
+        return client.runtime().wallMillis();
+    }
+
+    private Bytes newId(Bytes prefix) {
+        return new WireWriter().raw(prefix).i64(millis()).i64(client.runtime().randomLong()).take();
+    }
+
+    private static Bytes key(Bytes id, int number) {
+        return new WireWriter().raw(id).i32(number).take();
+    }
+
+    private Duration ageOf(Bytes key) {
+        return Duration.ofMillis(millis() - key.longAt(key.length() - SUFFIX_BYTES));
+    }
+
+    void requireRecent(ShardRows record) {
+        if (ageOf(record.rows().getFirst().key()).compareTo(MAX_STAGING) > 0)
+            throw new KvException(
+                    KvException.Kind.TOO_LARGE,
+                    "storing the transaction's rows took over "
+                            + MAX_STAGING.toMinutes()
+                            + " minutes, so none was written; split it");
+    }
+
+    /// The fewer rows are left, the later is the timestamp.
+    private static Bytes asCells(RecordedWrites record) {
+        long rows = record.parts().stream().mapToLong(part -> part.rows().size()).sum();
+        return Cells.of(Cell.value(Cell.ROW, Bytes.EMPTY, record.encode(), -rows)).encode();
+    }
+
+    /// Empty if it is deleted, or something that an administrator has put there.
+    static Optional<RecordedWrites> recordIn(Table home, Row row) {
+        try {
+            Optional<Bytes> value =
+                    isBesideRows(home)
+                            ? Optional.ofNullable(RowCells.marker(Cells.decode(row.value())))
+                                    .map(Cell::value)
+                            : Optional.of(row.value());
+            return value.map(RecordedWrites::decode);
+        } catch (MalformedDataException _) {
+            return Optional.empty();
+        }
+    }
+
+    void finish(Table home, List<Mutation.Put> records, Runnable write) {
+        var entry = new Entry(home, records.stream().map(Mutation.Put::key).toList());
+        new BatchLog<>(this)
+                .finish(
+                        entry,
+                        Promise.from(() -> {
+                            write.run();
+                            return Promise.done();
+                        }))
+                .whenDone(_ -> {});
+    }
+
+    /// No deletion is forgotten within `version_age`. Until then one replica is enough, so a node
+    /// that is alone completes its batches.
+    @Override
+    public Promise<Optional<RecordedWrites>> confirm(Entry entry, RecordedWrites seen) {
+        Table home = entry.home;
+        Bytes key = entry.keys.getFirst();
+        if (!isBesideRows(home))
+            return Promise.of(
+                    home.get(key, ReadOptions.at(Consistency.LINEARIZABLE))
+                            .flatMap(row -> recordIn(home, row)));
+        Bytes id = key.slice(0, key.length() - Integer.BYTES);
+        boolean isYoung = ageOf(key).compareTo(home.policy().versionAge()) < 0;
+        ReplicaCount count =
+                asksAllReplicas
+                        ? ReplicaCount.ALL
+                        : isYoung ? ReplicaCount.AS_TABLE : ReplicaCount.MAJORITY;
+        if (seen.parts().isEmpty())
+            return Promise.of(Optional.of(seen).filter(_ -> !hasStagedRecords(home, id)));
+        if (key.equals(key(id, 0)) || read(home, key(id, 0), count).isPresent())
+            return Promise.of(read(home, key, count));
+        if (ageOf(key).compareTo(MAX_STAGING.multipliedBy(2)) > 0
+                && read(home, key(id, 0), ReplicaCount.ALL).isEmpty()) delete(entry);
+        return Promise.of(Optional.empty());
+    }
+
+    private static Optional<RecordedWrites> read(Table home, Bytes key, ReplicaCount count) {
+        return home.withReplicas(count)
+                .get(key, ReadOptions.at(weakestLevel(home)))
+                .flatMap(row -> recordIn(home, row));
+    }
+
+    private static boolean hasStagedRecords(Table home, Bytes id) {
+        boolean[] found = {false};
+        home.withReplicas(ReplicaCount.ALL)
+                .scan(
+                        key(id, 1),
+                        id.prefixEnd(),
+                        ReadOptions.at(weakestLevel(home)),
+                        row -> found[0] |= recordIn(home, row).isPresent());
+        return found[0];
+    }
+
+    @Override
+    public Promise<BatchLog.Attempt> write(List<Part> parts) {
+        List<CompletionStage<RequestResult>> sent =
+                parts.stream()
+                        .map(part ->
+                                client.submit(
+                                        tableOf(part),
+                                        Consistency.LINEARIZABLE,
+                                        CellRequests.command(part.rows(), RowRoom.PROMISED)))
+                        .toList();
+        for (int i = 0; i < parts.size(); i++) {
+            Outcome outcome = StepWaiter.join(sent.get(i)).outcome();
+            ErrorCode code = outcome instanceof Outcome.Refused refused ? refused.code() : null;
+            if (outcome instanceof Outcome.Done
+                    || (code == ErrorCode.UNKNOWN_TABLE && isDropped(tableOf(parts.get(i)))))
+                continue;
+            return Promise.of(
+                    code == ErrorCode.VALUE_FULL || code == ErrorCode.VALUE_TOO_LARGE
+                            ? BatchLog.Attempt.ROW_FULL
+                            : BatchLog.Attempt.UNAVAILABLE);
+        }
+        return Promise.of(BatchLog.Attempt.WRITTEN);
+    }
+
+    private static TableId tableOf(Part part) {
+        return new TableId(Long.parseLong(part.table()));
+    }
+
+    /// A node whose catalog is late also calls a new table unknown.
+    private boolean isDropped(TableId id) {
+        return client.tables().stream().noneMatch(table -> table.id().equals(id));
+    }
+
+    @Override
+    public boolean precedesOthers(Part part) {
+        return false;
+    }
+
+    @Override
+    public void delete(Entry entry) {
+        for (Bytes key : entry.keys) {
+            var _ =
+                    isBesideRows(entry.home)
+                            ? entry.home.putAsync(key, Cells.of(Cell.rowDeletion(0)).encode())
+                            : entry.home.deleteAsync(key);
+        }
+    }
+
+    @Override
+    public void replace(Entry entry, RecordedWrites rest) {
+        var _ =
+                entry.home.putAsync(
+                        entry.keys.getFirst(),
+                        isBesideRows(entry.home) ? asCells(rest) : rest.encode());
+    }
+}

@@ -1,0 +1,252 @@
+package io.capstan.sqlstore;
+
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Mutation;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.Increments;
+import io.capstan.kernel.cell.RowRoom;
+import io.capstan.sql.store.KvCells.RowWrite;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sqlstore.CellRequests.ShardRows;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// One commit of rows of available tables. A single request decides it: the write of the rows if
+/// they are in one shard, else that of their record in the batch log. Nothing before that request
+/// has a visible effect.
+///
+/// After a [Suspension] it goes on where it was.
+final class CellCommit {
+    /// After so many pauses it no longer waits for a busy counter, and adds a total to it.
+    private static final int MAX_PAUSES = 500;
+
+    private static final Duration PAUSE = Duration.ofMillis(2);
+
+    /// A row with more bytes, or cells that weigh as much, is asked for room before a batch is
+    /// logged.
+    private static final int LARGE_ROW_BYTES = 16 << 10;
+
+    private static final int CELL_BYTES = 80;
+
+    private final ClusterCells cells;
+    private final CellRequests requests;
+    private final CounterTotals counters;
+    private final List<RowWrite> rows;
+
+    /// With the cells that this commit gives their rows.
+    private final Map<CounterTotals.Total, Cells> totals = new LinkedHashMap<>();
+
+    private final List<ShardRows> writes = new ArrayList<>();
+    private final List<ShardRows> large = new ArrayList<>();
+    private boolean hasEntries;
+    private boolean mayTakeEffect;
+    private boolean isDone;
+
+    CellCommit(
+            ClusterCells cells,
+            CellRequests requests,
+            CounterTotals counters,
+            List<RowWrite> rows) {
+        this.cells = cells;
+        this.requests = requests;
+        this.counters = counters;
+        this.rows = rows;
+    }
+
+    void alone(CellBatches log) {
+        if (isDone) return;
+        prepare();
+        if (writes.size() == 1) {
+            decideBy(writes.getFirst());
+        } else {
+            askForRoom();
+            List<ShardRows> records = log.recordsBesideRows(writes);
+            sendInvisible("staging", records.subList(0, records.size() - 1), Bytes.EMPTY);
+            log.requireRecent(records.getLast());
+            decideBy(records.getLast());
+            finish(
+                    log,
+                    records.getLast().table(),
+                    records.stream().map(record -> record.rows().getFirst()).toList());
+        }
+        succeed();
+    }
+
+    void with(CellBatches log, Table main, KvTransaction transaction, Runnable commit) {
+        prepare();
+        askForRoom();
+        List<Mutation.Put> records = log.recordsInTransaction(writes);
+        for (Mutation.Put record : records)
+            transaction.put(main.name(), record.key(), record.value());
+        decide(commit);
+        finish(log, main, records);
+        succeed();
+    }
+
+    private void prepare() {
+        if (!hasEntries) sendInvisible("entries", byShard(RowWrite::newEntries), Bytes.EMPTY);
+        hasEntries = true;
+        if (!writes.isEmpty()) return;
+        takeTotals();
+        large.clear();
+        Iterator<CounterTotals.Total> held = List.copyOf(totals.keySet()).iterator();
+        writes.addAll(
+                byShard(row -> {
+                    Cells written =
+                            Increments.areIn(row.cells()) ? addTo(held.next(), row) : row.cells();
+                    var put = List.of(new Mutation.Put(row.key(), written.encode()));
+                    if (weightOf(row.seen()) + weightOf(written) <= LARGE_ROW_BYTES
+                            || !RowRoom.mayGrow(written)) return put;
+                    large.add(new ShardRows(cells.table(row.keyspace()), put));
+                    return List.of();
+                }));
+        writes.addAll(large);
+    }
+
+    private static long weightOf(Cells row) {
+        long bytes = 0;
+        for (Cell cell : row.all())
+            bytes += CELL_BYTES + cell.element().length() + cell.value().length();
+        return bytes;
+    }
+
+    private Cells addTo(CounterTotals.Total total, RowWrite row) {
+        Cells sums =
+                Increments.resolve(
+                        row.cells(), Objects.requireNonNull(total.stored), total.element, false);
+        totals.put(total, sums);
+        return sums;
+    }
+
+    private void takeTotals() {
+        List<RowWrite> counting =
+                rows.stream().filter(row -> Increments.areIn(row.cells())).toList();
+        if (counting.isEmpty()) return;
+        List<CounterTotals.CountedRow> wanted = counting.stream().map(this::counted).toList();
+        for (int pauses = 0; totals.isEmpty(); pauses++)
+            counters.take(wanted, pauses < MAX_PAUSES)
+                    .ifPresentOrElse(
+                            taken -> taken.forEach(total -> totals.put(total, Cells.NONE)),
+                            () -> requests.sleep(PAUSE));
+        Map<String, List<CounterTotals.Total>> unknown = new TreeMap<>();
+        Iterator<RowWrite> row = counting.iterator();
+        for (CounterTotals.Total total : totals.keySet()) {
+            String keyspace = row.next().keyspace();
+            if (total.stored == null)
+                unknown.computeIfAbsent(keyspace, _ -> new ArrayList<>()).add(total);
+        }
+        unknown.forEach(this::readTotals);
+    }
+
+    /// If the node's own writes are out of reach, the next attempt gets new totals.
+    private void readTotals(String keyspace, List<CounterTotals.Total> unknown) {
+        try {
+            Iterator<Cells> stored =
+                    cells.getOwnWrites(
+                                    keyspace,
+                                    unknown.stream().map(total -> total.row.key()).toList())
+                            .iterator();
+            unknown.forEach(total -> total.note(stored.next()));
+        } catch (KvException failure) {
+            unknown.forEach(counters::retire);
+            throw failure;
+        }
+    }
+
+    private CounterTotals.CountedRow counted(RowWrite row) {
+        Cell increment =
+                row.cells().all().stream()
+                        .filter(cell -> cell.kind() == Cell.Kind.INCREMENT)
+                        .findFirst()
+                        .orElseThrow();
+        return new CounterTotals.CountedRow(
+                cells.table(row.keyspace()).id(), row.key(), increment.timestamp());
+    }
+
+    private List<ShardRows> byShard(Function<RowWrite, List<Mutation.Put>> puts) {
+        Map<String, List<Mutation.Put>> byKeyspace = new LinkedHashMap<>();
+        for (RowWrite row : rows)
+            byKeyspace
+                    .computeIfAbsent(row.keyspace(), _ -> new ArrayList<>())
+                    .addAll(puts.apply(row));
+        List<ShardRows> all = new ArrayList<>();
+        byKeyspace.forEach(
+                (keyspace, its) -> all.addAll(CellRequests.byShard(cells.table(keyspace), its)));
+        return all;
+    }
+
+    private void askForRoom() {
+        cells.requireThread();
+        sendInvisible("room", large, RowRoom.ASKING);
+    }
+
+    private void sendInvisible(String step, List<ShardRows> parts, Bytes context) {
+        if (!parts.isEmpty())
+            cells.withoutEffect(
+                    () -> requests.ask(step, parts, part -> part.send(table -> table, context)));
+    }
+
+    private void decideBy(ShardRows write) {
+        Duration left = mayTakeEffect ? Duration.ZERO : cells.timeLeft(rows);
+        decide(() ->
+                cells.run(() ->
+                        requests.write(
+                                "decision",
+                                List.of(write),
+                                part ->
+                                        part.send(
+                                                table -> table.withDeadline(left), Bytes.EMPTY))));
+    }
+
+    private void decide(Runnable decision) {
+        mayTakeEffect = true;
+        try {
+            decision.run();
+        } catch (KvException failure) {
+            mayTakeEffect = failure.kind() == KvException.Kind.UNKNOWN_COMMIT;
+            throw failure;
+        }
+    }
+
+    private void finish(CellBatches log, Table home, List<Mutation.Put> records) {
+        try {
+            log.finish(
+                    home,
+                    records,
+                    () ->
+                            requests.write(
+                                    "rows",
+                                    writes,
+                                    part -> part.send(table -> table, RowRoom.PROMISED)));
+        } catch (CapstanException failure) {
+            throw new KvException(
+                    KvException.Kind.UNKNOWN_COMMIT,
+                    "the transaction is in the batch log, and its remaining rows take effect once their replicas accept them; do not repeat it. The cause: "
+                            + failure.getMessage());
+        }
+    }
+
+    private void succeed() {
+        isDone = true;
+        mayTakeEffect = false;
+        totals.forEach(CounterTotals.Total::note);
+        close();
+        requests.sendAndForget(byShard(RowWrite::oldEntries));
+    }
+
+    void close() {
+        totals.keySet().forEach(mayTakeEffect ? counters::retire : counters::release);
+        totals.clear();
+    }
+}

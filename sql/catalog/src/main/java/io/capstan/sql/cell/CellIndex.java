@@ -1,0 +1,121 @@
+package io.capstan.sql.cell;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.inverted.InvertedPart;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.MergedColumns;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.type.KeyEncoding;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// What an available table stores of an index: its first parts, as long as they are columns of the
+/// primary key or one other `column`. Columns merge separately, so nobody might have written the
+/// entry for a combination of two.
+///
+/// Invariants
+/// 1. Whoever writes the column's cell has written its entries before, with that timestamp.
+/// 2. An entry is deleted only up to the timestamp of a write that has replaced the cell. So the
+///    winning cell has its entries. Others may remain, and readers compare each with its row.
+///
+/// @param column [Cell#ROW] if all parts are of the primary key
+public record CellIndex(TableDefinition table, IndexDefinition stored, int column) {
+    /// Empty if it begins with an expression, a counter or a set.
+    public static Optional<CellIndex> of(TableDefinition table, IndexDefinition index) {
+        if (index.isPrimary() || !index.isMaintained()) return Optional.empty();
+        List<Integer> key = table.primaryKey().map(IndexDefinition::columns).orElse(List.of());
+        MergedColumns merged = MergedColumns.of(table);
+        List<IndexDefinition.Part> parts = new ArrayList<>();
+        int column = Cell.ROW;
+        for (IndexDefinition.Part part : index.parts()) {
+            boolean changes = !key.contains(part.column());
+            if (part.expression() != null
+                    || merged.contains(part.column())
+                    || (changes && column != Cell.ROW)) break;
+            if (changes) column = part.column();
+            parts.add(part);
+        }
+        if (parts.isEmpty()) return Optional.empty();
+        return Optional.of(
+                new CellIndex(
+                        table,
+                        index.copy(
+                                        index.oid(),
+                                        index.name(),
+                                        IndexDefinition.Kind.PLAIN,
+                                        0,
+                                        index.storageId(),
+                                        parts,
+                                        null)
+                                .with(index.state()),
+                        column));
+    }
+
+    /// The value of a row's entries.
+    public static Bytes pointer(Bytes rowKey) {
+        return rowKey.slice(StorageKeys.PREFIX_BYTES, rowKey.length());
+    }
+
+    /// The keys of a row's entries.
+    public List<Bytes> keys(Bytes rowKey, @Nullable Bytes row) {
+        if (row == null) return List.of();
+        RowFields fields = RowFields.of(table, row);
+        List<SqlType> types =
+                stored.columns().stream().map(number -> table.column(number).type()).toList();
+        List<Bytes> keys = new ArrayList<>();
+        WireWriter whole = new WireWriter().i32(stored.storageId());
+        for (int i = 0; i < types.size(); i++) {
+            IndexDefinition.Part part = stored.parts().get(i);
+            Object value = fields.value(table.column(part.column()));
+            if (!stored.method().isInverted())
+                KeyEncoding.write(whole, types.get(i), value, part.descending(), part.nullsFirst());
+            else if (value != null)
+                keys.addAll(InvertedPart.of(stored, types).get(i).keysOf(value));
+        }
+        if (!stored.method().isInverted()) keys.add(whole.take());
+        keys.replaceAll(key -> key.concat(pointer(rowKey)));
+        return keys;
+    }
+
+    public List<Mutation.Put> entries(Bytes rowKey, @Nullable Bytes row, long timestamp) {
+        Bytes cells =
+                Cells.of(Cell.value(Cell.ROW, Bytes.EMPTY, pointer(rowKey), timestamp)).encode();
+        return keys(rowKey, row).stream()
+                .map(key -> new Mutation.Put(storedKey(table, stored, key), cells))
+                .toList();
+    }
+
+    List<Mutation.Put> deletions(
+            Bytes rowKey, @Nullable Bytes before, @Nullable Bytes after, long timestamp) {
+        var keys = new TreeSet<>(keys(rowKey, before));
+        keys(rowKey, after).forEach(keys::remove);
+        Bytes cells = Cells.of(Cell.rowDeletion(timestamp)).encode();
+        return keys.stream()
+                .map(key -> new Mutation.Put(CellLayout.storedKey(table, key), cells))
+                .toList();
+    }
+
+    /// Refuses a key that leaves no room for the byte with which a scan continues after it.
+    static Bytes storedKey(TableDefinition table, IndexDefinition index, Bytes key) {
+        Bytes stored = CellLayout.storedKey(table, key);
+        if (stored.length() < RequestLimits.MAX_KEY_BYTES) return stored;
+        throw SqlErrors.of(
+                SqlState.PROGRAM_LIMIT_EXCEEDED,
+                "index row size %s exceeds maximum %s for index \"%s\"",
+                stored.length(),
+                RequestLimits.MAX_KEY_BYTES - 1,
+                index.name());
+    }
+}

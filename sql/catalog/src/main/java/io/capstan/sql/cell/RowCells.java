@@ -1,0 +1,199 @@
+package io.capstan.sql.cell;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.MergedColumns;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvCells;
+import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.KeyEncoding;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.ValueEncoding;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Converts between the rows of an available table and their cells.
+///
+/// | what | cells |
+/// | --- | --- |
+/// | the row | a marker, which only INSERT writes; without it the row does not exist |
+/// | a column | four random bytes of its writer, so that one write wins all ties, then the value |
+/// | a counter | its inserted value in that form, and an element for each total |
+/// | a set | NULL or the empty array in that form, and an element for each member |
+public final class RowCells {
+    /// The most that one write gives a row, so that it fits into a record of the batch log.
+    private static final int MAX_WRITE_BYTES =
+            RequestLimits.MAX_VALUE_BYTES - 2 * RequestLimits.MAX_KEY_BYTES;
+
+    private final TableDefinition table;
+    private final MergedColumns merged;
+    private final List<CellIndex> indexes;
+
+    public RowCells(TableDefinition table) {
+        this.table = table;
+        merged = MergedColumns.of(table);
+        indexes =
+                table.allIndexes().stream()
+                        .flatMap(index -> CellIndex.of(table, index).stream())
+                        .toList();
+    }
+
+    public TableDefinition table() {
+        return table;
+    }
+
+    public List<CellIndex> indexes() {
+        return indexes;
+    }
+
+    /// The index that has this key; empty for the key of a row.
+    public Optional<CellIndex> indexOf(Bytes key) {
+        return indexes.stream()
+                .filter(index -> index.stored().storageId() == key.intAt(0))
+                .findFirst();
+    }
+
+    /// That of a row or an index entry; null if that does not exist.
+    public static @Nullable Cell marker(Cells cells) {
+        return cells.find(Cell.ROW, Bytes.EMPTY);
+    }
+
+    public static long newestTimestamp(Cells cells) {
+        long newest = 0;
+        for (Cell cell : cells.all()) newest = Math.max(newest, cell.timestamp());
+        return newest;
+    }
+
+    /// The row in the format of other tables; null if it does not exist.
+    public @Nullable Bytes row(Cells cells) {
+        if (marker(cells) == null) return null;
+        WireWriter out = new WireWriter().u8(ValueEncoding.ROW_FORMAT);
+        for (TableColumn column : table.columns())
+            out.varint(column.number()).raw(field(cells, column));
+        return out.take();
+    }
+
+    Bytes field(Cells cells, TableColumn column) {
+        Bytes base = base(cells, column);
+        if (!merged.contains(column.number())) return base;
+        List<Cell> elements = elements(cells, column);
+        if (elements.isEmpty()) return base;
+        SqlType type = column.type();
+        if (merged.counters().contains(column.number()))
+            return RowFields.encode(type, sum(type, base, elements));
+        List<@Nullable Object> members = new ArrayList<>();
+        for (Cell cell : elements) members.add(RowFields.decode(type.element(), cell.value()));
+        return RowFields.encode(type, ArrayValue.of(members));
+    }
+
+    Bytes base(Cells cells, TableColumn column) {
+        Cell cell = cells.find(column.number(), Bytes.EMPTY);
+        if (cell != null) return cell.value().slice(Integer.BYTES, cell.value().length());
+        return RowFields.encode(
+                column.type(), merged.contains(column.number()) ? null : column.missingValue());
+    }
+
+    static List<Cell> elements(Cells cells, TableColumn column) {
+        return cells.all().stream()
+                .filter(cell ->
+                        cell.column() == column.number()
+                                && cell.kind() == Cell.Kind.VALUE
+                                && !cell.element().isEmpty())
+                .toList();
+    }
+
+    /// Concurrent increments can pass the end of the type. An error would make the row unreadable.
+    private static long sum(SqlType type, Bytes base, List<Cell> totals) {
+        long sum = RowFields.decode(type, base) instanceof Long first ? first : 0;
+        for (Cell total : totals) sum += total.value().longAt(0);
+        if (type.equals(SqlType.INT2)) return Math.clamp(sum, Short.MIN_VALUE, Short.MAX_VALUE);
+        return type.equals(SqlType.INT4)
+                ? Math.clamp(sum, Integer.MIN_VALUE, Integer.MAX_VALUE)
+                : sum;
+    }
+
+    /// The members of a set by their keys, which are in the order of the values.
+    public static SortedMap<Bytes, @Nullable Object> members(
+            TableColumn column, @Nullable Object set) {
+        SortedMap<Bytes, @Nullable Object> members = new TreeMap<>();
+        if (!(set instanceof ArrayValue array)) return members;
+        if (array.dimensions().size() > 1)
+            throw SqlErrors.of(
+                    SqlState.ARRAY_SUBSCRIPT_ERROR,
+                    "set \"%s\" cannot have several dimensions",
+                    column.name());
+        for (Object member : array.elements()) {
+            var key = new WireWriter(16);
+            KeyEncoding.write(key, column.type().element(), member, false, false);
+            members.putIfAbsent(key.take(), member);
+        }
+        return members;
+    }
+
+    /// What makes the edit take effect; empty if it changes nothing.
+    public Optional<KvCells.RowWrite> write(RowEdit edit, long unixNanos, int writer) {
+        var difference = new CellDifference(this, merged, edit, unixNanos, writer);
+        Cells cells = difference.cells();
+        if (cells.isEmpty()) return Optional.empty();
+        int bytes = cells.encode().length();
+        if (bytes > MAX_WRITE_BYTES)
+            throw SqlErrors.of(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "row is too big: size %s, maximum size %s",
+                    bytes,
+                    MAX_WRITE_BYTES);
+        List<Mutation.Put> added = new ArrayList<>();
+        List<Mutation.Put> removed = new ArrayList<>();
+        for (CellIndex index : indexes) {
+            if (edit.row() != null && cells.find(index.column(), Bytes.EMPTY) == null) continue;
+            added.addAll(index.entries(edit.key(), edit.row(), difference.timestamp));
+            removed.addAll(
+                    index.deletions(
+                            edit.key(), row(edit.seen()), edit.row(), difference.timestamp - 1));
+        }
+        return Optional.of(
+                new KvCells.RowWrite(
+                        table.storage().keyspace().name(),
+                        table.version(),
+                        storedKey(edit.key()),
+                        edit.seen(),
+                        cells,
+                        added,
+                        removed));
+    }
+
+    /// For a load: the row, which replaces all with lower timestamps, and its index entries. Null
+    /// deletes it. Timestamps begin at 1.
+    public List<Mutation.Put> replacing(Bytes key, @Nullable Bytes row, long timestamp) {
+        Cells cells =
+                new CellDifference(
+                                this,
+                                merged,
+                                new RowEdit(key, Cells.NONE, row, row, List.of()),
+                                timestamp,
+                                0)
+                        .cells();
+        List<Mutation.Put> puts = new ArrayList<>();
+        puts.add(
+                new Mutation.Put(
+                        storedKey(key),
+                        cells.merge(Cells.of(Cell.rowDeletion(timestamp - 1))).encode()));
+        for (CellIndex index : indexes) puts.addAll(index.entries(key, row, timestamp));
+        return puts;
+    }
+
+    private Bytes storedKey(Bytes key) {
+        return CellIndex.storedKey(table, table.primaryKey().orElseThrow(), key);
+    }
+}

@@ -1,0 +1,142 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.cell.CellIndex;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.CheckConstraint;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.MergedColumns;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.transaction.AvailableStorage;
+import io.capstan.sql.type.KeyEncoding;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The rules for the definitions of tables whose rows merge by column.
+record AvailableTables(SchemaEdit edit) {
+    /// The keys, constraints, counters and sets that the table could not keep if its rows merged.
+    static List<String> obstacles(TableDefinition table) {
+        List<String> found = new ArrayList<>();
+        for (IndexDefinition index : table.indexes())
+            if (!index.isPrimary() && index.kind() != IndexDefinition.Kind.PLAIN)
+                found.add(
+                        (index.isExclusion() ? "exclusion constraint" : "unique key")
+                                + " \""
+                                + index.name()
+                                + "\" needs one order of all writes");
+        MergedColumns merged = MergedColumns.of(table);
+        for (TableColumn column : table.columns()) {
+            SqlType type = column.type();
+            if (merged.counters().contains(column.number())
+                    && !List.of(SqlType.INT2, SqlType.INT4, SqlType.INT8).contains(type))
+                found.add(
+                        "counter \"" + column.name() + "\" must be a smallint, integer or bigint");
+            if (merged.sets().contains(column.number())
+                    && (type.isDomain()
+                            || !type.isArray()
+                            || !KeyEncoding.supports(type.element())))
+                found.add(
+                        "set \""
+                                + column.name()
+                                + "\" must be an array of a type that can be indexed");
+            if (merged.contains(column.number()))
+                usesOf(table, column)
+                        .forEach(use ->
+                                found.add(
+                                        use
+                                                + " cannot hold for the merged values of \""
+                                                + column.name()
+                                                + "\""));
+        }
+        return found;
+    }
+
+    private static List<String> usesOf(TableDefinition table, TableColumn column) {
+        List<String> uses = new ArrayList<>();
+        if (table.primaryKey().filter(key -> key.uses(column.number())).isPresent())
+            uses.add("the primary key");
+        for (CheckConstraint check : table.checks())
+            if (check.condition().columns().contains(column.number()))
+                uses.add("check constraint \"" + check.name() + "\"");
+        if (column.defaultValue() instanceof ColumnDefault.Generated
+                || !table.columnsGeneratedFrom(column.number()).isEmpty())
+            uses.add("the expression of a generated column");
+        return uses;
+    }
+
+    /// Checks the tables that have changed, and lets their options follow renamed and dropped
+    /// columns.
+    void update(SqlCatalog before) {
+        for (TableDefinition table : edit.catalog().tables()) {
+            if (!table.hasCells() || before.entry(table.oid()).equals(Optional.of(table))) continue;
+            TableDefinition old =
+                    before.entry(table.oid()).orElse(null) instanceof TableDefinition found
+                                    && found.hasCells()
+                            ? found
+                            : null;
+            if (old != null
+                    && old.storage().options().equals(table.storage().options())
+                    && !old.columns().equals(table.columns()))
+                edit.put(MergedColumns.of(old).namedIn(table));
+            TableDefinition now = edit.table(table.oid());
+            List<String> obstacles = obstacles(now);
+            if (!obstacles.isEmpty())
+                throw SqlErrors.of(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "table \"%s\" has no transactions: %s",
+                        table.name(),
+                        String.join("; ", obstacles));
+            if (now.primaryKey().isEmpty())
+                throw SqlException.unsupported(
+                        "a table with neither transactions nor a primary key");
+            for (IndexDefinition index : now.indexes())
+                if (!index.isPrimary()
+                        && (old == null
+                                || old.indexes().stream()
+                                        .noneMatch(known -> known.oid() == index.oid())))
+                    describe(now, index);
+        }
+    }
+
+    private void describe(TableDefinition table, IndexDefinition index) {
+        List<Integer> stored =
+                CellIndex.of(table, index).map(its -> its.stored().columns()).orElse(List.of());
+        if (stored.isEmpty())
+            edit.notice(
+                    Notice.warning(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "queries will not use index \""
+                                    + index.name()
+                                    + "\": in a table whose columns merge, an index must begin with a plain or generated column"));
+        else if (stored.size() < index.parts().size())
+            edit.notice(
+                    Notice.of(
+                            "index \""
+                                    + index.name()
+                                    + "\" finds rows only by ("
+                                    + stored.stream()
+                                            .map(number -> table.column(number).name())
+                                            .collect(Collectors.joining(", "))
+                                    + "), because the table's columns merge separately"));
+    }
+
+    /// Fills new indexes now if nobody else can write the table, and else leaves that to
+    /// [IndexFilling].
+    void fill(TableDefinition table, List<Integer> storageIds) {
+        if (edit.change().hasCreated(table.storage().id())) {
+            new AvailableStorage(edit.database(), table).fillUnpublished(storageIds);
+            return;
+        }
+        for (IndexDefinition index : table.allIndexes())
+            if (storageIds.contains(index.storageId()) && CellIndex.of(table, index).isPresent())
+                edit.put(edit.table(table.oid()).with(index.with(IndexDefinition.State.FILLING)));
+    }
+}

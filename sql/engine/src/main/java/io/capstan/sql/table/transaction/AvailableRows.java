@@ -1,0 +1,211 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.CellKeys;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.sql.cell.CellIndex;
+import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.cell.RowCells;
+import io.capstan.sql.cell.RowEdit;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// An available table as one statement reads and writes it. There are no locks; writes wait in
+/// [AvailableWrites].
+///
+/// Invariants
+/// 1. A write is compared with the very cells that [#lock] has returned.
+/// 2. A scan returns only those index entries that their rows confirm.
+final class AvailableRows implements RowStore {
+    /// The statement remembers so many bytes of the rows that it has read last, and reads others
+    /// again.
+    private static final long MAX_RECENT_BYTES = 4 << 20;
+
+    /// The most entries of a page of an index, whose rows are all fetched.
+    private static final int MAX_ENTRIES = 256;
+
+    private final AvailableWrites writes;
+    private final RowCells format;
+    private final TableDefinition table;
+    private final Map<Bytes, RowEdit> locked = new LinkedHashMap<>();
+    private final LinkedHashMap<Bytes, RowEdit> recent = new LinkedHashMap<>();
+    private long recentBytes;
+    long lockedBytes;
+    List<Integer> updatedOnConflict = List.of();
+
+    AvailableRows(AvailableWrites writes, TableDefinition table) {
+        this.writes = writes;
+        this.table = table;
+        format = new RowCells(table);
+    }
+
+    RowCells format() {
+        return format;
+    }
+
+    void forgetReads() {
+        recent.clear();
+        recentBytes = 0;
+    }
+
+    @Override
+    public List<@Nullable Bytes> getAll(List<Bytes> keys) {
+        return values(find(keys));
+    }
+
+    private static List<@Nullable Bytes> values(List<RowEdit> rows) {
+        List<@Nullable Bytes> values = new ArrayList<>(rows.size());
+        for (RowEdit row : rows) values.add(row.row());
+        return values;
+    }
+
+    private List<RowEdit> find(List<Bytes> keys) {
+        Map<Bytes, RowEdit> found = new LinkedHashMap<>();
+        Map<Bytes, Bytes> missing = new LinkedHashMap<>();
+        for (Bytes key : keys) {
+            RowEdit known = writes.held().get(key);
+            if (known == null) known = locked.getOrDefault(key, recent.get(key));
+            if (known != null) found.put(key, known);
+            else if (key.length() + CellKeys.HEADER_BYTES > RequestLimits.MAX_KEY_BYTES)
+                found.put(key, remember(key, Cells.NONE));
+            else missing.put(key, CellLayout.storedKey(table, key));
+        }
+        if (!missing.isEmpty()) {
+            Iterator<Cells> stored = writes.getAll(table, List.copyOf(missing.values())).iterator();
+            for (Bytes key : missing.keySet()) found.put(key, remember(key, stored.next()));
+        }
+        return keys.stream().map(key -> Objects.requireNonNull(found.get(key))).toList();
+    }
+
+    private RowEdit remember(Bytes key, Cells cells) {
+        var row = new RowEdit(key, cells, null, format.row(cells), List.of());
+        RowEdit earlier = recent.putLast(key, row);
+        recentBytes += HeldRows.sizeOf(row) - (earlier == null ? 0 : HeldRows.sizeOf(earlier));
+        while (recentBytes > MAX_RECENT_BYTES && recent.size() > MAX_ENTRIES)
+            recentBytes -= HeldRows.sizeOf(recent.pollFirstEntry().getValue());
+        return row;
+    }
+
+    @Override
+    public KvPage scan(KvScan scan) {
+        CellIndex index = format.indexOf(scan.from()).orElse(null);
+        return index == null ? scanRows(scan) : scanIndex(index, scan);
+    }
+
+    private KvPage scanRows(KvScan scan) {
+        KvPage page = CellLayout.scan(table, scan, writes::scan);
+        SortedMap<Bytes, RowEdit> rows = new TreeMap<>();
+        for (KvPage.Entry row : page.entries())
+            rows.put(
+                    HeldRows.place(table, row.key()),
+                    remember(row.key(), Cells.decode(row.value())));
+        within(writes.held().rowsOf(table), scan, page, table.storage().keyspace().ordered())
+                .forEach((place, key) -> {
+                    RowEdit own = writes.held().get(key);
+                    if (own != null && CellLayout.includes(scan, key)) rows.put(place, own);
+                });
+        List<KvPage.Entry> present = new ArrayList<>();
+        for (RowEdit row : rows.values())
+            if (row.row() != null) present.add(new KvPage.Entry(row.key(), row.row()));
+        return new KvPage(present, page.continuation());
+    }
+
+    private KvPage scanIndex(CellIndex index, KvScan scan) {
+        KvPage page =
+                CellLayout.scan(
+                        table,
+                        new KvScan(
+                                scan.keyspace(),
+                                scan.from(),
+                                scan.to(),
+                                Math.min(scan.limit(), MAX_ENTRIES),
+                                scan.continuation()),
+                        writes::scan);
+        SortedMap<Bytes, Bytes> rowKeys =
+                new TreeMap<>(within(writes.held().entriesOf(index), scan, page, true));
+        for (KvPage.Entry entry : page.entries()) {
+            Cell pointer = RowCells.marker(Cells.decode(entry.value()));
+            if (pointer != null) rowKeys.put(entry.key(), rowKey(table, pointer.value()));
+        }
+        Iterator<RowEdit> rows = find(List.copyOf(rowKeys.values())).iterator();
+        List<KvPage.Entry> confirmed = new ArrayList<>();
+        for (Bytes key : rowKeys.keySet()) {
+            RowEdit row = rows.next();
+            if (index.keys(row.key(), row.row()).contains(key))
+                confirmed.add(new KvPage.Entry(key, CellIndex.pointer(row.key())));
+        }
+        return new KvPage(confirmed, page.continuation());
+    }
+
+    /// A page of an index as it would be if these rows had their `earlier` values.
+    static KvPage withEarlierRows(
+            TableDefinition table, KvScan scan, KvPage page, Map<Bytes, @Nullable Bytes> earlier) {
+        CellIndex index = new RowCells(table).indexOf(scan.from()).orElseThrow();
+        SortedMap<Bytes, Bytes> pointers = new TreeMap<>();
+        for (KvPage.Entry entry : page.entries())
+            if (!earlier.containsKey(rowKey(table, entry.value())))
+                pointers.put(entry.key(), entry.value());
+        for (Bytes row : earlier.keySet())
+            for (Bytes key : index.keys(row, earlier.get(row)))
+                pointers.put(key, CellIndex.pointer(row));
+        return new KvPage(
+                within(pointers, scan, page, true).entrySet().stream()
+                        .map(entry -> new KvPage.Entry(entry.getKey(), entry.getValue()))
+                        .toList(),
+                page.continuation());
+    }
+
+    private static Bytes rowKey(TableDefinition table, Bytes pointer) {
+        return StorageKeys.prefix(table.storage().id()).concat(pointer);
+    }
+
+    private static SortedMap<Bytes, Bytes> within(
+            SortedMap<Bytes, Bytes> places, KvScan scan, KvPage page, boolean ordered) {
+        Bytes start =
+                Objects.requireNonNullElse(
+                        scan.continuation(), ordered ? scan.from() : Bytes.EMPTY);
+        Bytes end =
+                Objects.requireNonNullElse(page.continuation(), ordered ? scan.to() : Bytes.EMPTY);
+        return end.isEmpty()
+                ? places.tailMap(start)
+                : places.subMap(start, end.compareTo(start) < 0 ? start : end);
+    }
+
+    @Override
+    public KvPage scanVerified(KvScan scan) {
+        throw Invariant.violation("table %s has a foreign key but no transactions", table.name());
+    }
+
+    @Override
+    public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
+        List<RowEdit> rows = find(keys);
+        for (RowEdit row : rows)
+            if (writes.held().get(row.key()) == null && locked.put(row.key(), row) == null)
+                lockedBytes += HeldRows.sizeOf(row);
+        return values(rows);
+    }
+
+    @Override
+    public void write(Map<Bytes, @Nullable Bytes> values) {
+        writes.requireWritable(table);
+        for (RowEdit row : find(List.copyOf(values.keySet()))) {
+            writes.held().put(format, row.with(values.get(row.key()), updatedOnConflict));
+            if (locked.remove(row.key()) != null) lockedBytes -= HeldRows.sizeOf(row);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.sql.cell.RowCells;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvCells;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvTransaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction's use of available tables. All its writes there take effect or none, but not at
+/// one moment, and without isolation.
+///
+/// Invariant: rows become cells only at the commit, by the newest definitions. So they have their
+/// entries in an index that was created meanwhile.
+public final class AvailableWrites {
+    private final SqlTransaction transaction;
+    private final Database database;
+    private final Isolation isolation;
+    private final KvCells store;
+    private final HeldRows held = new HeldRows();
+    private final Map<Integer, AvailableRows> inStatement = new TreeMap<>();
+
+    private @Nullable List<KvCells.RowWrite> writes;
+    private boolean hasEndedStore;
+
+    AvailableWrites(SqlTransaction transaction, Isolation isolation) {
+        this.transaction = transaction;
+        this.isolation = isolation;
+        database = transaction.database();
+        store = database.store().cells(database.keyspace(), database.waitLimit());
+    }
+
+    HeldRows held() {
+        return held;
+    }
+
+    long heapBytes() {
+        long bytes = held.heapBytes();
+        for (AvailableRows rows : inStatement.values()) bytes += rows.lockedBytes;
+        return bytes;
+    }
+
+    void endStatement() {
+        inStatement.clear();
+        store.forgetSuspended();
+    }
+
+    void beginNestedStatement() {
+        inStatement.values().forEach(AvailableRows::forgetReads);
+    }
+
+    AvailableRows rows(TableDefinition table) {
+        AvailableRows rows = inStatement.get(table.oid());
+        if (rows == null || !rows.format().table().equals(table)) {
+            rows = new AvailableRows(this, table);
+            inStatement.put(table.oid(), rows);
+        }
+        return rows;
+    }
+
+    /// Of two concurrent upserts each may insert the row. Both count in the counters at these
+    /// positions.
+    public void updateOnConflict(TableDefinition table, List<Integer> positions) {
+        rows(table).updatedOnConflict =
+                positions.stream().map(position -> table.columns().get(position).number()).toList();
+    }
+
+    List<Cells> getAll(TableDefinition table, List<Bytes> keys) {
+        return store.getAll(table.storage().keyspace().name(), keys, transaction.level());
+    }
+
+    KvPage scan(KvScan scan) {
+        return store.scan(scan, transaction.level());
+    }
+
+    void requireWritable(TableDefinition table) {
+        transaction.quorumWrites().requireNoneHeld();
+        if (isolation != Isolation.READ_COMMITTED && transaction.isInBlock())
+            throw SqlException.unsupported(
+                            "writing non-transactional table \""
+                                    + table.name()
+                                    + "\" in a block above READ COMMITTED")
+                    .withDetail("Its writes have no single order, so they cannot be isolated.");
+    }
+
+    /// For a transaction without other writes. It can be suspended.
+    void commitAlone(Runnable endStore) {
+        if (!hasEndedStore) endStore.run();
+        hasEndedStore = true;
+        if (writes == null) writes = cellsFor(database.cachedCatalog());
+        if (!writes.isEmpty()) store.write(writes);
+    }
+
+    /// Makes the rows a part of the store's commit.
+    void commitWith(Runnable commitStore) {
+        database.waitLimit().requireThread();
+        KvTransaction others = transaction.store();
+        boolean changesSchema = transaction.schema().isChanging();
+        if (changesSchema) transaction.schema().lockVersion();
+        else others.beginStatement();
+        List<KvCells.RowWrite> rows =
+                cellsFor(changesSchema ? transaction.catalog() : expectDefinitions(others));
+        if (rows.isEmpty()) commitStore.run();
+        else store.writeWith(rows, others, commitStore);
+    }
+
+    private SqlCatalog expectDefinitions(KvTransaction others) {
+        List<Bytes> keys = new ArrayList<>(List.of(StorageKeys.CATALOG_VERSION));
+        held.all().stream()
+                .map(row -> row.format().table().oid())
+                .distinct()
+                .map(StorageKeys::catalogEntry)
+                .forEach(keys::add);
+        List<@Nullable Bytes> values = others.getAll(database.keyspace(), keys);
+        SqlCatalog catalog = database.readCatalog(others, values.getFirst());
+        for (int i = 1; i < keys.size(); i++)
+            others.expect(database.keyspace(), keys.get(i), values.get(i));
+        return catalog;
+    }
+
+    private List<KvCells.RowWrite> cellsFor(SqlCatalog newest) {
+        long unixNanos = database.unixMicros() * 1_000;
+        Map<Integer, RowCells> committing = new TreeMap<>();
+        int writer = store.randomInt();
+        List<KvCells.RowWrite> cells = new ArrayList<>();
+        for (HeldRows.HeldRow row : held.all()) {
+            TableDefinition table = row.format().table();
+            if (isDiscarded(table)) continue;
+            TableDefinition now = requireCompatible(table, newest);
+            committing
+                    .computeIfAbsent(
+                            table.oid(), _ -> now.equals(table) ? row.format() : new RowCells(now))
+                    .write(row.edit(), unixNanos, writer)
+                    .ifPresent(cells::add);
+        }
+        return cells;
+    }
+
+    /// Whether the transaction itself has dropped, truncated or rewritten the table since.
+    private boolean isDiscarded(TableDefinition table) {
+        TransactionCatalog schema = transaction.schema();
+        return schema.isChanging()
+                && !StoredStatistics.hasRowsOf(schema.catalog(), table)
+                && (StoredStatistics.hasRowsOf(schema.committed(), table)
+                        || schema.hasCreated(table.storage().id()));
+    }
+
+    private static TableDefinition requireCompatible(TableDefinition table, SqlCatalog newest) {
+        if (!StoredStatistics.hasRowsOf(newest, table)) throw SchemaChange.conflict();
+        return newest.table(table.oid());
+    }
+}

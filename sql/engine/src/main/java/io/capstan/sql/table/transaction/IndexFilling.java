@@ -1,0 +1,82 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Completes the new indexes of available tables, whose writers cannot be paused. It waits until
+/// all writers know an index, gives the earlier rows their entries, and then lets queries use it.
+/// It can stop at any point, and several can run at once.
+public record IndexFilling(Database database) {
+    /// Returns whether no index of the database is left to fill.
+    public boolean run() {
+        try {
+            boolean isComplete = true;
+            for (TableDefinition table : database.computeSeparately(database::readCatalog).tables())
+                isComplete &= complete(table).isEmpty();
+            return isComplete;
+        } catch (SqlException _) {
+            // The database is being restored or renamed.
+            return false;
+        }
+    }
+
+    /// For the session whose schema change has just committed.
+    public void completeLatest(Consumer<Notice> notices) {
+        for (TableDefinition table : database.cachedCatalog().tables())
+            if (table.version() == database.publishedVersion())
+                complete(table)
+                        .ifPresent(why ->
+                                notices.accept(
+                                        Notice.warning(
+                                                SqlState.WARNING,
+                                                "the new index of \""
+                                                        + table.name()
+                                                        + "\" is filled in the background, and queries do without it until then: "
+                                                        + why)));
+    }
+
+    private static List<IndexDefinition> waitingIn(TableDefinition table) {
+        return table.allIndexes().stream()
+                .filter(index -> index.state() == IndexDefinition.State.FILLING)
+                .toList();
+    }
+
+    /// Returns what has prevented it. `table` must be committed.
+    private Optional<String> complete(TableDefinition table) {
+        List<IndexDefinition> waiting = waitingIn(table);
+        if (waiting.isEmpty()) return Optional.empty();
+        try {
+            var storage = new AvailableStorage(database, table);
+            storage.settle();
+            storage.fill(waiting.stream().map(IndexDefinition::storageId).toList());
+            return database.computeSeparately(transaction -> publish(transaction, table))
+                    ? Optional.empty()
+                    : Optional.of("the table has changed meanwhile");
+        } catch (KvException | SqlException failure) {
+            return Optional.of(String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /// After a restore the table has another version, and other rows than those that were read.
+    private boolean publish(KvTransaction transaction, TableDefinition table) {
+        SqlCatalog catalog =
+                database.readCatalog(
+                        transaction, new CatalogLock(database, transaction).acquireVersion());
+        if (!(catalog.entry(table.oid()).orElse(null) instanceof TableDefinition now)) return true;
+        if (now.version() != table.version()) return waitingIn(now).isEmpty();
+        TableDefinition filled = now;
+        for (IndexDefinition index : waitingIn(now))
+            filled = filled.with(index.with(IndexDefinition.State.VALID));
+        var _ = CatalogDifference.write(database, transaction, catalog, catalog.with(filled));
+        return true;
+    }
+}

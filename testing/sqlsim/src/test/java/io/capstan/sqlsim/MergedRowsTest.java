@@ -1,0 +1,98 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/// What becomes of concurrent writes to one row of an available table.
+class MergedRowsTest extends AvailableCases {
+    @Test
+    void onlyChangedColumnsAndThoseTiedToThemAreWritten() {
+        create(
+                "a int, b int, low int, high int, span int generated always as (high - low) stored, check (low < high)",
+                "",
+                "insert into t values (1, 0, 0, 0, 9)");
+        apart("update t set a = 1, b = 0, low = 7", "update t set a = 0, b = 2, high = 3");
+        assertEverywhere("table t", "1|1|2|0|3|3");
+    }
+
+    @Test
+    void aDeletionWinsOverUpdatesAndANewRowBeginsAfresh() {
+        create(
+                "a int not null, n int, s int[]",
+                ", counters = n, sets = s",
+                "insert into t select g, 0, 5, '{1}' from generate_series(1, 2) g");
+        apart(
+                "delete from t; insert into t values (2, 7, 0)",
+                "update t set a = 1, s = s || 2 where id = 1; update t set n = n + 1");
+        assertEverywhere("table t", "2|7|0|null");
+        run(there, "insert into t values (1, 8, 0, '{3}')", "update t set n = n + 1");
+        assertThat(rows(there, "select t::text from t order by id"))
+                .isEqualTo("(1,8,1,{3}) (2,7,1,)");
+    }
+
+    @Test
+    void countersAndSetsKeepTheChangesOfBothSides() {
+        create(
+                "n bigint, s text[]",
+                ", counters = 'n', sets = 's'",
+                "insert into t values (1, 10, '{b,a,b}'), (2, null, null)");
+        String both =
+                "update t set n = coalesce(n, 0) + 1; insert into t values (3, 1) on conflict (id) do update set n = t.n + 1; insert into t values (4, 100); ";
+        apart(
+                both + "update t set s = array_remove(s, 'a') || '{c}' where id < 3",
+                both + "update t set s = s || '{d}' where id < 3");
+        assertEverywhere(
+                "select id, n, s::text from t order by id",
+                "1|12|{b,c,d} 2|2|{c,d} 3|2|null 4|100|null");
+        assertFails("22004", "update t set n = null");
+    }
+
+    @Test
+    void aWriteSupersedesWhatItHasReadWhateverTheClocksSay() {
+        run(
+                here,
+                "create table t (id int primary key, a int) with (replication = quorum, shards = 1)");
+        pass(1);
+        world.node(1).clock().setOffset(200);
+        world.node(2).clock().setOffset(-200);
+        run(here, "insert into t values (1, 0), (2, 0), (3, 0)", "delete from t where id = 3");
+        run(
+                there,
+                "update t set a = 1 where id = 1",
+                "delete from t where id = 2",
+                "insert into t values (3, 3)");
+        assertEverywhere("select * from t order by id", "1|1 3|3");
+    }
+
+    @Test
+    void indexesFindEachMergedRowOnce() {
+        create(
+                "a int, b int, j jsonb",
+                "",
+                "create index on t (a, b)",
+                "create index on t using gin (j)",
+                "insert into t select g, g, 0, '{}' from generate_series(1, 400) g");
+        apart(
+                "update t set a = -1, j = '{\"x\": 1}' where id < 3",
+                "update t set a = -2 where id = 1; update t set b = 5 where id = 2");
+        assertThat(rows(here, "explain select id from t where a = -1 and b = 5"))
+                .contains("t_a_b_idx");
+        assertEverywhere("select id from t where a = -1 and b = 5", "2");
+        assertEverywhere("select id from t where a between -5 and 3 order by a", "1 2 3");
+        assertEverywhere("select a from t order by a desc limit 2", "400 399");
+        assertEverywhere("select count(*) from t where j @> '{\"x\": 1}'", "2");
+        assertEverywhere("select count(*), sum(id) from t", "400|80200");
+    }
+
+    @Test
+    void aNewIndexWaitsForTheRowsOfANodeThatIsCutOff() {
+        create("a int", "", "insert into t values (1, 7)");
+        String query = "select count(*) from t where a = 7";
+        apart("insert into t values (2, 7)", "create index on t (a)");
+        assertThat(rows(there, "explain " + query)).doesNotContain("t_a_idx");
+        run(there, "create index concurrently on t (id)");
+        assertThat(rows(there, "explain " + query)).contains("t_a_idx");
+        assertEverywhere(query, "2");
+    }
+}
