@@ -16,21 +16,33 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.storage.shard.ShardGc;
 import io.capstan.storage.shard.ShardRows;
 import java.time.Duration;
-import java.util.Iterator;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Removes old versions of rows, and tombstones, once they are older than the table's policy keeps
-/// them. Each changed shard is scanned in small steps, one retention period after the change.
+/// them. Each changed shard is scanned in small steps, one retention period after the change. The
+/// shards take turns, one step in a turn of the node.
 ///
 /// Shards that do not change are not scanned. The expiry of a row that a scan has met counts as a
 /// change, and so does a [VersionHold] that has made a scan keep versions.
 public final class VersionGc implements HostPart {
-    /// The versions checked in one step, and the pause between two steps.
+    /// The versions checked in one step, and the pause between two steps of a shard.
     private static final int VERSIONS_PER_STEP = 1_024;
 
     private static final long PAUSE_NANOS = 20_000_000L;
+
+    /// The shortest pause between two steps of the node.
+    private static final long NODE_PAUSE_NANOS = 5_000_000L;
+
+    /// The pause while a scan has lasted longer than the retention period: the writes outrun it.
+    private static final long HURRIED_PAUSE_NANOS = 1_000_000L;
+
+    /// The changed shards share this memory for the keys of their written rows.
+    private static final int MAX_NOTE_BYTES = 32 << 20;
 
     /// Expiry times are compared with the clock at least this often, because it may be set.
     private static final long MAX_EXPIRY_WAIT_MILLIS = 60_000;
@@ -74,6 +86,7 @@ public final class VersionGc implements HostPart {
 
     /// The replica's state has changed.
     public void changed(ReplicaSlot<?> slot, long nowNanos) {
+        slot.store.rows().limitCleanupNotes(MAX_NOTE_BYTES / (runs.size() + 1));
         ShardRun run = runs.get(slot);
         if (run == null) {
             schedule(slot, nowNanos, slot.stableMutations());
@@ -114,7 +127,7 @@ public final class VersionGc implements HostPart {
         return age.compareTo(VersionHold.MIN_RETENTION) < 0 ? VersionHold.MIN_RETENTION : age;
     }
 
-    /// Runs one step for every due shard; the deletions go into the turn's batch.
+    /// Runs one step of a due shard; the deletions go into the turn's batch.
     @Override
     public void run(CurrentTime now) {
         if (now.monotonicNanos() >= nextRunNanos) advance(now.monotonicNanos(), now.hybrid());
@@ -126,31 +139,32 @@ public final class VersionGc implements HostPart {
             return;
         }
         nextRunNanos = Long.MAX_VALUE;
-        Iterator<Map.Entry<ReplicaSlot<?>, ShardRun>> it = runs.entrySet().iterator();
-        Map<ReplicaSlot<?>, ShardRun> over = new LinkedHashMap<>();
-        while (it.hasNext()) {
-            Map.Entry<ReplicaSlot<?>, ShardRun> entry = it.next();
-            ReplicaSlot<?> slot = entry.getKey();
-            ShardRun run = entry.getValue();
-            if (run.startNanos > nowNanos) {
-                nextRunNanos = Math.min(nextRunNanos, run.startNanos);
-            } else if (!slot.runs() || step(slot, run, now)) {
-                it.remove();
-                over.put(slot, run);
-            } else {
-                nextRunNanos = Math.min(nextRunNanos, nowNanos + PAUSE_NANOS);
-            }
-        }
-        over.forEach((slot, run) -> {
-            if (run.wasHeldBack) run.lastChangeNanos = nowNanos;
-            rescheduleIfChanged(slot, run);
+        runs.keySet().removeIf(slot -> !slot.runs());
+        List<ReplicaSlot<?>> due = new ArrayList<>();
+        runs.forEach((slot, run) -> {
+            if (run.startNanos > nowNanos) nextRunNanos = Math.min(nextRunNanos, run.startNanos);
+            else due.add(slot);
         });
+        if (!due.isEmpty()) takeTurn(due.getFirst(), due.size(), nowNanos, now);
         nextExpiries
                 .entrySet()
                 .removeIf(next ->
                         !next.getKey().runs()
                                 || scheduleIfExpired(
                                         next.getKey(), next.getValue(), nowNanos, now));
+    }
+
+    /// Afterwards the shard is the last of those that are `due`.
+    private void takeTurn(ReplicaSlot<?> slot, int due, long nowNanos, HybridTime now) {
+        ShardRun run = Objects.requireNonNull(runs.remove(slot));
+        boolean isOver = step(slot, run, now);
+        if (isOver && run.wasHeldBack) run.lastChangeNanos = nowNanos;
+        if (isOver) rescheduleIfChanged(slot, run);
+        else runs.put(slot, run);
+        if (isOver && due == 1) return;
+        boolean isBehind = nowNanos - run.startNanos > retention(slot).toNanos();
+        long pause = isBehind ? HURRIED_PAUSE_NANOS : Math.max(PAUSE_NANOS / due, NODE_PAUSE_NANOS);
+        nextRunNanos = Math.min(nextRunNanos, nowNanos + pause);
     }
 
     private boolean scheduleIfExpired(

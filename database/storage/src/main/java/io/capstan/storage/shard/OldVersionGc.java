@@ -7,6 +7,7 @@ import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Removes versions that no read at or after a horizon can see: for each row, everything older than
 /// the newest version at or before the horizon, and that version too if it is a deletion. The
@@ -15,16 +16,24 @@ import java.util.function.Supplier;
 /// An expired version counts as a deletion only once the stored log has passed its expiry too. A
 /// replica that lags may still have to apply entries for which the row is live.
 ///
-/// After a complete pass the next one starts.
+/// A pass visits only the [RowsToClean]. After a complete pass the next one starts.
 final class OldVersionGc implements ShardGc {
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
+    /// What a seek counts as in a step's limit. The pass walks over so many other rows before it
+    /// seeks.
+    private static final int SEEK_COST = 8;
+
     private final KvStore store;
+    private final RowsToClean toClean;
     private final VersionSpan span;
     private final HybridTime logTime;
     private final Supplier<HybridTime> latestHorizon;
     private final EmptiedRanges emptied = new EmptiedRanges();
     private HybridTime nextExpiry = HybridTime.MAX;
+    private @Nullable RowRanges pass;
+    private int rowsOutside;
+    private int keptOfRow;
     private Bytes from;
     private Bytes row = Bytes.EMPTY;
     private boolean newerVersionKept;
@@ -36,12 +45,14 @@ final class OldVersionGc implements ShardGc {
     OldVersionGc(
             KvStore store,
             VersionSpan span,
+            RowsToClean toClean,
             HybridTime logTime,
             Supplier<HybridTime> latestHorizon) {
         this.latestHorizon = latestHorizon;
         this.logTime = logTime;
         this.store = store;
         this.span = span;
+        this.toClean = toClean;
         from = span.from();
     }
 
@@ -58,25 +69,47 @@ final class OldVersionGc implements ShardGc {
     @Override
     public boolean runStep(HybridTime wanted, int limit, KvBatch batch) {
         HybridTime horizon = HybridTime.min(wanted, latestHorizon.get());
-        try (KvStore.Cursor cursor = span.scan(store.latest(), from)) {
-            for (int looked = 0; looked < limit; looked++) {
-                if (!cursor.next()) {
-                    finishRow(batch);
-                    emptied.endRange();
-                    from = span.from();
-                    row = Bytes.EMPTY;
-                    return true;
+        if (pass == null) pass = toClean.beginPass();
+        for (int left = limit; left > 0; left -= SEEK_COST) {
+            try (KvStore.Cursor cursor = span.scan(store.latest(), from)) {
+                for (; left > 0; left--) {
+                    if (!cursor.next()) return endPass(batch);
+                    if (row.isEmpty() || !StoreKeys.sameRow(cursor.key(), row)) {
+                        finishRow(batch);
+                        if (skipsFrom(cursor.key(), pass)) break;
+                    }
+                    visit(cursor, horizon, batch);
                 }
-                visit(cursor, horizon, batch);
             }
         }
-        from = row.concat(ZERO);
+        if (!row.isEmpty()) from = row.concat(ZERO);
         return false;
+    }
+
+    /// Whether the pass leaves out this row, and goes on at `from`.
+    private boolean skipsFrom(Bytes version, RowRanges wanted) {
+        Bytes key = RowsToClean.shortened(StoreKeys.routingKey(version));
+        int next = wanted.reaching(key);
+        if (next < wanted.count() && wanted.first(next).compareTo(key) <= 0) rowsOutside = 0;
+        if (rowsOutside++ <= SEEK_COST) return false;
+        emptied.endRange();
+        from = next < wanted.count() ? span.from(wanted.first(next)) : span.until();
+        row = Bytes.EMPTY;
+        return true;
+    }
+
+    private boolean endPass(KvBatch batch) {
+        finishRow(batch);
+        emptied.endRange();
+        toClean.endPass();
+        pass = null;
+        from = span.from();
+        row = Bytes.EMPTY;
+        return true;
     }
 
     private void visit(KvStore.Cursor cursor, HybridTime horizon, KvBatch batch) {
         Bytes key = cursor.key();
-        if (row.isEmpty() || !StoreKeys.sameRow(key, row)) finishRow(batch);
         row = key;
         Bytes value = cursor.value();
         // A new hold may lower the horizon in the middle of a row whose deletion is about to go.
@@ -88,6 +121,8 @@ final class OldVersionGc implements ShardGc {
             emptied.removed(key, bytes);
         } else {
             noteExpiry(value);
+            boolean isLasting = PointInTimeView.valueAt(value, Long.MAX_VALUE) != null;
+            if (++keptOfRow == 2 || !isLasting) toClean.add(StoreKeys.routingKey(key));
             emptied.kept(bytes);
         }
         newerVersionKept |= isOld;
@@ -107,6 +142,7 @@ final class OldVersionGc implements ShardGc {
 
     private void finishRow(KvBatch batch) {
         newerVersionKept = false;
+        keptOfRow = 0;
         if (!deletion.isEmpty()) batch.delete(deletion);
         deletion = Bytes.EMPTY;
     }

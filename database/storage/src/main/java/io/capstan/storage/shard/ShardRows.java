@@ -104,6 +104,16 @@ public final class ShardRows {
         feeds.writtenUnreported(time);
     }
 
+    /// The next batch has a version of this row that was staged.
+    void stagedRowMoved(Bytes routingKey) {
+        changes.toClean.add(routingKey);
+    }
+
+    /// The memory in which the shard notes which rows its garbage collector must visit.
+    public void limitCleanupNotes(int bytes) {
+        changes.toClean.limitTo(bytes);
+    }
+
     /// A later deletion must stay while it hides a staged row.
     private HybridTime latestRemovable() {
         HybridTime latest = HybridTime.MAX;
@@ -252,7 +262,8 @@ public final class ShardRows {
             return new CellGc(store, merged, section(StoreKeys.MERGED), everywhere);
         return mergesConcurrentWrites
                 ? new TombstoneGc(store, merged, section(StoreKeys.MERGED), everywhere, tableTtl)
-                : new OldVersionGc(store, span, writtenStamp, this::latestRemovable);
+                : new OldVersionGc(
+                        store, span, changes.toClean, writtenStamp, this::latestRemovable);
     }
 
     /// A time from which on the state has all versions; empty if none was recorded.

@@ -160,6 +160,7 @@ public final class StagedParts {
                         StoreKeys.version(
                                 rows.versionSpan().section(), routingKey, part.committedAt),
                         version);
+                rows.stagedRowMoved(routingKey);
                 history.add(routingKey).add(version);
                 bytes += routingKey.length() + version.length();
             }

@@ -38,6 +38,8 @@ final class UnflushedVersions {
     private DeletedRanges deletedRanges = new DeletedRanges();
     private HybridTime logTime = HybridTime.ZERO;
 
+    final RowsToClean toClean = new RowsToClean();
+
     /// Null unless a leader keeps one.
     @Nullable DeadlineIndex deadlines;
 
@@ -119,6 +121,7 @@ final class UnflushedVersions {
 
     /// The store holds the changes now. `store`: to look for ranges of deleted rows there.
     void clear(KvStore.View store) {
+        for (Version each : versions) toClean.add(each.routingKey());
         for (Version each : versions) {
             cache.update(each.routingKey(), each.row());
             scanned.written(each.storeKey());

@@ -1,0 +1,82 @@
+package io.capstan.storage.shard;
+
+import io.capstan.core.Bytes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+
+/// The rows that the next pass of [OldVersionGc] must visit. It lives in memory, so a state that
+/// was just opened begins with all rows.
+///
+/// Invariant: a row that is left out has at most one version, which is no deletion and never
+/// expires.
+final class RowsToClean {
+    /// All keys that begin with the same so many bytes count as one.
+    private static final int MAX_KEY_BYTES = 64;
+
+    /// More would take over a millisecond to sort or merge.
+    private static final int MAX_BYTES = 768 << 10;
+
+    private static final int UNSORTED_KEY_OVERHEAD = 56;
+    private static final RowRanges ALL =
+            new RowRanges(
+                    List.of(
+                            Bytes.EMPTY,
+                            Bytes.wrap(HexFormat.of().parseHex("ff".repeat(MAX_KEY_BYTES)))));
+
+    private List<Bytes> unsorted = new ArrayList<>();
+    private int unsortedBytes;
+    private RowRanges noted = ALL;
+
+    /// Those of the last pass until it ends, because it may be given up.
+    private RowRanges inPass = RowRanges.NONE;
+
+    /// For each of the three collections.
+    private int maxBytes = MAX_BYTES / 3;
+
+    /// Beyond this, it joins neighbours, and so includes the rows between them.
+    void limitTo(int bytes) {
+        maxBytes = Math.min(bytes, MAX_BYTES) / 3;
+    }
+
+    /// The form in which the ranges have a routing key.
+    static Bytes shortened(Bytes routingKey) {
+        return routingKey.length() > MAX_KEY_BYTES
+                ? routingKey.slice(0, MAX_KEY_BYTES)
+                : routingKey;
+    }
+
+    void add(Bytes routingKey) {
+        Bytes key = shortened(routingKey);
+        if (noted.contains(key)) return;
+        unsorted.add(key.compact());
+        unsortedBytes += UNSORTED_KEY_OVERHEAD + key.length();
+        if (unsortedBytes > maxBytes) sort();
+    }
+
+    private void sort() {
+        Collections.sort(unsorted);
+        noted = withinLimit(noted.union(RowRanges.ofKeys(unsorted)));
+        unsorted = new ArrayList<>();
+        unsortedBytes = 0;
+    }
+
+    private RowRanges withinLimit(RowRanges ranges) {
+        return ranges.bytes() > maxBytes && ranges.count() > 1
+                ? withinLimit(ranges.coarser())
+                : ranges;
+    }
+
+    /// The pass must [#add] the rows again that it leaves unfinished.
+    RowRanges beginPass() {
+        sort();
+        inPass = withinLimit(inPass.union(noted));
+        noted = RowRanges.NONE;
+        return inPass;
+    }
+
+    void endPass() {
+        inPass = RowRanges.NONE;
+    }
+}
