@@ -25,9 +25,10 @@ leave_garbage() {
 
 # Its last step comes after the pivot, and is tried until the row in its way is gone.
 begin_saga() {
+    # Without a nextval before it, lastval fails with 55000, after which a saga tries again.
     quietly ask sql -c 'CREATE TABLE steps (id int PRIMARY KEY)' -c 'INSERT INTO steps VALUES (2)' \
         -c "CREATE FUNCTION pass() RETURNS void LANGUAGE plpgsql
-            AS 'BEGIN IF EXISTS (SELECT FROM steps WHERE id = 2) THEN RAISE serialization_failure; END IF; END'"
+            AS 'BEGIN IF EXISTS (SELECT FROM steps WHERE id = 2) THEN PERFORM lastval(); END IF; END'"
     cat >"$work/saga.yaml" <<'END'
 name: patient
 retry: {longest_pause: 2s}

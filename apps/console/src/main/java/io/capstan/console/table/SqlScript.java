@@ -147,7 +147,7 @@ public final class SqlScript implements SqlClient {
                                 + ". Use capstan sql for longer work."
                         : failure.hint();
         return Stream.of(
-                        failure.state().code() + ": " + failure.getMessage() + place,
+                        failure.code() + ": " + failure.getMessage() + place,
                         failure.detail(),
                         hint)
                 .filter(Objects::nonNull)

@@ -113,6 +113,6 @@ final class SqlSteps {
     private static String describe(SqlException failure) {
         return failure.state() == SqlState.QUERY_CANCELED
                 ? "the SQL transaction has run out of time"
-                : failure.getMessage() + " (SQLSTATE " + failure.state().code() + ")";
+                : failure.getMessage() + " (SQLSTATE " + failure.code() + ")";
     }
 }
