@@ -3,7 +3,6 @@ package io.capstan.storage.shard;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Row;
-import java.util.LinkedHashMap;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -13,27 +12,19 @@ import org.jspecify.annotations.Nullable;
 /// Invariants
 /// 1. A cached row is the newest version in the store, or the information that there is none. A
 ///    write updates a row that is cached, but does not add it.
-/// 2. With its [ScanCache], it uses at most `maxBytes`; beyond that the least recently read rows
-///    are evicted.
+/// 2. With its [ScanCache], it uses at most `maxBytes`; beyond that rows are evicted that were not
+///    read for long.
 ///
 /// Cached rows never share memory with a frame or a log entry.
 public final class RowCache {
-    /// The approximate overhead of a row besides its key and value, in bytes.
-    static final int ROW_OVERHEAD = 200;
-
-    /// A row larger than this fraction of the cache is not cached, because it would evict too many
-    /// others.
-    private static final int MOST_PARTS = 16;
 
     /// The newest version of one row, or the information that there is none.
     record CachedRow(Optional<Row> row) {}
 
-    private record RowKey(long state, Bytes routingKey) {}
-
-    private final LinkedHashMap<RowKey, CachedRow> rows = new LinkedHashMap<>(16, 0.75f, true);
+    private final PackedRows rows;
     private final long maxBytes;
     private final ScanCache scans;
-    private long bytes;
+
     private long states;
     private long hits;
     private long misses;
@@ -42,6 +33,7 @@ public final class RowCache {
     public RowCache(long maxBytes) {
         Invariant.check(maxBytes >= 0, "a cache of %s bytes", maxBytes);
         this.maxBytes = maxBytes;
+        rows = new PackedRows(maxBytes);
         scans = new ScanCache(this, maxBytes);
     }
 
@@ -56,18 +48,18 @@ public final class RowCache {
     }
 
     public long bytes() {
-        return bytes + scans.bytes();
+        return rows.bytes() + scans.bytes();
     }
 
     /// Blocks get what the rows leave free, and at least half.
     boolean hasRoomForBlock(long blockBytes) {
-        return scans.bytes() + blockBytes <= Math.max(maxBytes - bytes, maxBytes / 2);
+        return scans.bytes() + blockBytes <= Math.max(maxBytes - rows.bytes(), maxBytes / 2);
     }
 
     void evictToLimit() {
         while (bytes() > maxBytes) {
             if (scans.bytes() > maxBytes / 2) scans.evictOldest();
-            else evict(rows.firstEntry().getKey());
+            else rows.evictOldest();
         }
     }
 
@@ -79,27 +71,6 @@ public final class RowCache {
     /// The number of reads that had to use the store.
     public long misses() {
         return misses;
-    }
-
-    private long weight(RowKey place, CachedRow known) {
-        long value = known.row.map(row -> row.value().length()).orElse(0);
-        return ROW_OVERHEAD + 2L * place.routingKey.length() + value;
-    }
-
-    private void put(RowKey place, CachedRow known) {
-        long weight = weight(place, known);
-        if (weight > maxBytes / MOST_PARTS) {
-            evict(place);
-            return;
-        }
-        CachedRow before = rows.put(place, known);
-        bytes += weight - (before == null ? 0 : weight(place, before));
-        evictToLimit();
-    }
-
-    private void evict(RowKey place) {
-        CachedRow gone = rows.remove(place);
-        if (gone != null) bytes -= weight(place, gone);
     }
 
     /// The cached rows of one state of a shard.
@@ -115,39 +86,43 @@ public final class RowCache {
 
         /// The cached row; null if it is not cached.
         @Nullable CachedRow find(Bytes routingKey) {
-            CachedRow known = rows.get(new RowKey(state, routingKey));
-            if (known == null) misses++;
-            else hits++;
-            return known;
+            int slot = rows.slotOf(state, routingKey);
+            if (slot < 0) {
+                misses++;
+                return null;
+            }
+            hits++;
+            Optional<Row> row = rows.read(slot);
+            if (rows.isOld(slot) && bytes() > maxBytes / 4 * 3) {
+                rows.remove(slot);
+                add(routingKey, row);
+            }
+            return new CachedRow(row);
         }
 
         /// Adds a row that was read from the store.
         void add(Bytes routingKey, Optional<Row> newest) {
             if (maxBytes == 0) return;
             wasFilled = true;
-            put(new RowKey(state, copy(routingKey)), new CachedRow(newest.map(RowCache::copy)));
+            put(rows.slotOf(state, routingKey), routingKey, newest);
         }
 
         /// Removes a row from the cache.
         void remove(Bytes routingKey) {
-            evict(new RowKey(state, routingKey));
+            int slot = rows.slotOf(state, routingKey);
+            if (slot >= 0) rows.remove(slot);
         }
 
         /// Updates a row, if it is cached, after this change was written to the store.
         void update(Bytes routingKey, Optional<Row> newest) {
             if (!wasFilled) return;
-            // The map keeps its own key when a value is replaced, so this one needs no copy.
-            RowKey place = new RowKey(state, routingKey);
-            if (rows.containsKey(place)) put(place, new CachedRow(newest.map(RowCache::copy)));
+            int slot = rows.slotOf(state, routingKey);
+            if (slot >= 0) put(slot, routingKey, newest);
         }
-    }
 
-    private static Row copy(Row row) {
-        return new Row(
-                copy(row.key()), copy(row.value()), row.version(), Bytes.EMPTY, row.expiry());
-    }
-
-    private static Bytes copy(Bytes bytes) {
-        return Bytes.wrap(bytes.toArray());
+        private void put(int slot, Bytes routingKey, Optional<Row> row) {
+            rows.put(slot, state, routingKey, row.orElse(null));
+            evictToLimit();
+        }
     }
 }

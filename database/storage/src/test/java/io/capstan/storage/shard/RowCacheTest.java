@@ -9,13 +9,16 @@ import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// Checks that recently read rows need no lookup in the store.
 final class RowCacheTest {
     private static final int VALUE_BYTES = 100;
-    private static final int ROWS_IN_ALL = 40;
 
     private final MemoryStore store = new MemoryStore();
     private long applied;
@@ -75,17 +78,55 @@ final class RowCacheTest {
     }
 
     @Test
-    void theLeastRecentlyReadRowsAreEvicted() {
-        long weight = RowCache.ROW_OVERHEAD + 2 + VALUE_BYTES;
-        RowCache rows = new RowCache(weight * ROWS_IN_ALL);
+    void rowsThatAreReadOutlastTheOthers() {
+        RowCache rows = new RowCache(8_000);
         RowCache.CachePartition part = rows.newPartition();
-        for (char key = 'a'; key < 'a' + ROWS_IN_ALL; key++) read(part, key);
-        assertThat(rows.bytes()).isEqualTo(weight * ROWS_IN_ALL);
-        assertThat(part.find(key('a'))).isNotNull();
-        read(part, (char) ('a' + ROWS_IN_ALL));
-        assertThat(rows.bytes()).isEqualTo(weight * ROWS_IN_ALL);
-        assertThat(part.find(key('a'))).isNotNull();
+        for (char key = 0; key < 250; key++) {
+            read(part, key);
+            assertThat(part.find(key('\0'))).isNotNull();
+        }
+        assertThat(rows.bytes()).isBetween(7_000L, 8_000L);
         assertThat(part.find(key('b'))).isNull();
+    }
+
+    @Test
+    void nearlyAllRowsStayWhileThereIsRoom() {
+        RowCache rows = new RowCache(64 << 20);
+        RowCache.CachePartition part = rows.newPartition();
+        Bytes value = Bytes.wrap(new byte[VALUE_BYTES]);
+        List<Bytes> keys = LongStream.range(0, 100_000).mapToObj(Bytes::ofLong).toList();
+        for (Bytes key : keys) part.add(key, Optional.of(new Row(key, value, HybridTime.ZERO)));
+        assertThat(keys.stream().filter(key -> part.find(key) == null).count()).isLessThan(1_000);
+    }
+
+    @Test
+    void aCachedRowIsAlwaysTheNewest() {
+        RowCache rows = new RowCache(16_000);
+        List<RowCache.CachePartition> parts = List.of(rows.newPartition(), rows.newPartition());
+        Map<Integer, Optional<Row>> stored = new TreeMap<>();
+        var random = new SplittableRandom(1);
+        for (int i = 1; i < 50_000; i++) {
+            int number = random.nextInt(200);
+            RowCache.CachePartition part = parts.get(number % 2);
+            Bytes key = Bytes.utf8("k" + number / 2);
+            Optional<Row> before = stored.getOrDefault(number, Optional.empty());
+            RowCache.CachedRow found = part.find(key);
+            if (found == null) part.add(key, before);
+            Bytes value = Bytes.utf8((i + " ").repeat(random.nextInt(1 << random.nextInt(9))));
+            Optional<Row> after =
+                    Optional.of(
+                                    new Row(
+                                            key.slice(number % 2, key.length()),
+                                            value,
+                                            new HybridTime(i),
+                                            Bytes.EMPTY,
+                                            new HybridTime(i % 3)))
+                            .filter(_ -> random.nextInt(5) > 0);
+            stored.put(number, after);
+            part.update(key, after);
+            if (found != null) assertThat(found.row()).isEqualTo(before);
+        }
+        assertThat(Math.min(rows.hits(), rows.misses())).isGreaterThan(5_000);
     }
 
     @Test
