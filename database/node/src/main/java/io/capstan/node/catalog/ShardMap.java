@@ -10,14 +10,19 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The shards of a [Catalog] by id, by table and key, and by the nodes of their members.
 final class ShardMap {
     private final SortedMap<ShardId, ShardDescriptor> byId = new TreeMap<>();
     private final SortedMap<TableId, TreeMap<Bytes, ShardDescriptor>> byTable = new TreeMap<>();
     private final SortedMap<NodeId, SortedMap<ShardId, ShardDescriptor>> byNode = new TreeMap<>();
+
+    /// The tables that were found to have all their shards, and have not changed since.
+    private final Set<TableId> covered = new TreeSet<>();
 
     Optional<ShardDescriptor> get(ShardId shard) {
         return Optional.ofNullable(byId.get(shard));
@@ -38,13 +43,14 @@ final class ShardMap {
     }
 
     boolean coversAllKeys(TableId table) {
+        if (covered.contains(table)) return true;
         SortedMap<Bytes, ShardDescriptor> its = of(table);
         Bytes next = Bytes.EMPTY;
         for (ShardDescriptor shard : its.values()) {
             if (!shard.range().from().equals(next)) return false;
             next = shard.range().until();
         }
-        return !its.isEmpty() && next.isEmpty();
+        return !its.isEmpty() && next.isEmpty() && covered.add(table);
     }
 
     Optional<ShardDescriptor> at(TableId table, Bytes routingKey) {
@@ -60,6 +66,7 @@ final class ShardMap {
         ShardDescriptor known = byId.get(shard.shard());
         if (known != null && known.epoch() > shard.epoch()) return false;
         remove(shard.shard());
+        covered.remove(shard.table());
         byId.put(shard.shard(), shard);
         byTable.computeIfAbsent(shard.table(), _ -> new TreeMap<>())
                 .put(shard.range().from(), shard);
@@ -72,6 +79,7 @@ final class ShardMap {
     Optional<ShardDescriptor> remove(ShardId id) {
         ShardDescriptor shard = byId.remove(id);
         if (shard == null) return Optional.empty();
+        covered.remove(shard.table());
         for (Member member : shard.members()) {
             SortedMap<ShardId, ShardDescriptor> onNode = byNode.get(member.node());
             if (onNode != null) onNode.remove(id);

@@ -57,4 +57,9 @@ public record CatalogShardDirectory(Catalog catalog, Runnable fetchCatalog)
     public boolean hasFreshSnapshots() {
         return catalog.clusterVersion() >= Feature.FRESH_SNAPSHOTS.since();
     }
+
+    @Override
+    public boolean hasAllShards(TableId table) {
+        return catalog.hasAllShards(table);
+    }
 }

@@ -92,11 +92,13 @@ final class VersionWalk implements AutoCloseable {
                 if (versions.next()) take(versions.key(), versions);
             }
         }
-        cursor.close();
-        cursor =
-                backward
-                        ? open(span.from(), StoreKeys.firstVersion(span.section(), row))
-                        : open(after, span.until());
+        if (backward || !cursor.skipTo(after)) {
+            cursor.close();
+            cursor =
+                    backward
+                            ? open(span.from(), StoreKeys.firstVersion(span.section(), row))
+                            : open(after, span.until());
+        }
         advance();
     }
 

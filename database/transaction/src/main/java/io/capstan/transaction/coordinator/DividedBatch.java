@@ -78,7 +78,7 @@ final class DividedBatch {
     }
 
     private void readFrom(int first) {
-        if (!TableShards.isKnown(directory, request.table()))
+        if (!directory.hasAllShards(request.table()))
             calls.reply(
                     request,
                     new Outcome.Refused(

@@ -56,7 +56,7 @@ final class FreshTimeRound {
     }
 
     private void askLeaders(TableId table) {
-        if (!TableShards.isKnown(directory, table)) {
+        if (!directory.hasAllShards(table)) {
             askAgain(table);
             return;
         }

@@ -126,7 +126,7 @@ final class PageDivision {
             overlap(shard.range())
                     .ifPresent(range -> shares.add(share(range, shard.partitioning(), isSame)));
         // A catalog with a gap must not make a part of the page go unchecked.
-        if (!TableShards.isKnown(directory, table)) return request;
+        if (!directory.hasAllShards(table)) return request;
         return request.withOperation(replaceIn(request.operation(), shares));
     }
 

@@ -12,6 +12,9 @@ public interface ShardDirectory {
     /// The table's shards by their first routing key; empty if the table is unknown here.
     SortedMap<Bytes, ShardDescriptor> shardsOf(TableId table);
 
+    /// Whether the known shards of the table cover all keys. Every read and commit asks.
+    boolean hasAllShards(TableId table);
+
     Optional<ShardDescriptor> shardAt(TableId table, Bytes routingKey);
 
     Optional<ShardDescriptor> shard(ShardId shard);

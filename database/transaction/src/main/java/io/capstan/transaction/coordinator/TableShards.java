@@ -37,17 +37,6 @@ final class TableShards {
         first = directory.shardsOf(table).values().iterator().next();
     }
 
-    /// Whether the directory has all shards of the table.
-    static boolean isKnown(ShardDirectory directory, TableId table) {
-        Bytes next = Bytes.EMPTY;
-        for (ShardDescriptor shard : directory.shardsOf(table).values()) {
-            if (!shard.range().from().equals(next)) return false;
-            next = shard.range().until();
-            if (next.isEmpty()) return true;
-        }
-        return false;
-    }
-
     ShardId ofKey(Bytes key) {
         return first.range().until().isEmpty()
                 ? first.shard()

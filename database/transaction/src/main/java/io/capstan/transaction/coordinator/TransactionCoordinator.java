@@ -176,11 +176,11 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
 
     private Optional<TableId> unknownTable(Request request) {
         if (!(request.operation() instanceof CommitRequest commit))
-            return TableShards.isKnown(directory, request.table())
+            return directory.hasAllShards(request.table())
                     ? Optional.empty()
                     : Optional.of(request.table());
         for (CommitRequest.TablePart part : commit.tables())
-            if (!TableShards.isKnown(directory, part.table())) return Optional.of(part.table());
+            if (!directory.hasAllShards(part.table())) return Optional.of(part.table());
         return Optional.empty();
     }
 

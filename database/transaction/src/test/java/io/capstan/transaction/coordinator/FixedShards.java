@@ -44,4 +44,9 @@ final class FixedShards implements ShardDirectory {
 
     @Override
     public void refresh() {}
+
+    @Override
+    public boolean hasAllShards(TableId table) {
+        return !shardsOf(table).isEmpty();
+    }
 }

@@ -70,4 +70,9 @@ final class ThreeShards implements ShardDirectory {
 
     @Override
     public void refresh() {}
+
+    @Override
+    public boolean hasAllShards(TableId table) {
+        return !shardsOf(table).isEmpty();
+    }
 }

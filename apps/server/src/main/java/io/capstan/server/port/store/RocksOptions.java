@@ -1,5 +1,7 @@
 package io.capstan.server.port.store;
 
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -47,7 +49,8 @@ final class RocksOptions implements AutoCloseable {
     private static final long WRITEBACK_BYTES = 1 << 20;
 
     private static final int METADATA_BLOCK_BYTES = 4 << 10;
-    private static final int OPEN_FILES = 256;
+    private static final int MIN_OPEN_FILES = 256;
+    private static final int MAX_OPEN_FILES = 16_384;
     private static final double BLOOM_BITS_PER_KEY = 10;
 
     /// A memory table's filter, as a share of its size: 10 bits for an entry of 64 bytes.
@@ -112,7 +115,7 @@ final class RocksOptions implements AutoCloseable {
                 .setAtomicFlush(true)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setLevelCompactionDynamicLevelBytes(true)
-                .setMaxOpenFiles(OPEN_FILES)
+                .setMaxOpenFiles(openFiles())
                 .setMaxBackgroundJobs(backgroundJobs())
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
@@ -141,5 +144,13 @@ final class RocksOptions implements AutoCloseable {
         deletions.close();
         filter.close();
         cache.close();
+    }
+
+    /// A quarter of the process's limit. With more files than that, reads must open them again.
+    private static int openFiles() {
+        return ManagementFactory.getOperatingSystemMXBean()
+                        instanceof UnixOperatingSystemMXBean unix
+                ? Math.clamp(unix.getMaxFileDescriptorCount() / 4, MIN_OPEN_FILES, MAX_OPEN_FILES)
+                : MIN_OPEN_FILES;
     }
 }
