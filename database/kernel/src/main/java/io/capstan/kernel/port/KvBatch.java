@@ -13,7 +13,11 @@ public final class KvBatch {
         record Delete(Bytes key) implements Change {}
 
         /// Every key in [from, until).
-        record DeleteRange(Bytes from, Bytes until) implements Change {}
+        record DeleteRange(Bytes from, Bytes until) implements Change {
+            public boolean contains(Bytes key) {
+                return from.compareTo(key) <= 0 && key.compareTo(until) < 0;
+            }
+        }
     }
 
     private final List<Change> changes = new ArrayList<>();

@@ -28,6 +28,10 @@ public final class BufferedStore implements KvStore {
 
     private static final long MAX_WAIT_NANOS = 50_000_000;
 
+    /// Each makes reads a little slower. A batch that would add more waits until the buffers are
+    /// written.
+    private static final int MAX_BUFFERED_RANGES = 64;
+
     private final KvStore below;
     private final BufferQueue queue;
     private final View latest = new LatestView();
@@ -47,16 +51,21 @@ public final class BufferedStore implements KvStore {
 
     @Override
     public WriteResult write(KvBatch batch) {
-        if (batch.deletesRange()) {
+        if (batch.deletesRange() && rangesWith(batch) > MAX_BUFFERED_RANGES) {
             WriteResult result = writeBuffers();
             return result == WriteResult.DONE ? below.write(batch) : result;
         }
-        if (buffer.bytes() + batch.bytes() > MAX_BYTES) startWriting();
+        if (batch.deletesRange() || buffer.bytes() + batch.bytes() > MAX_BYTES) startWriting();
         WriteResult room = makeRoom();
         if (room != WriteResult.DONE) return room;
         buffer.append(batch);
-        if (buffer.bytes() >= bufferLimit) enqueue(() -> {});
+        if (batch.deletesRange() || buffer.bytes() >= bufferLimit) enqueue(() -> {});
         return WriteResult.DONE;
+    }
+
+    private long rangesWith(KvBatch batch) {
+        return batch.changes().stream().filter(KvBatch.Change.DeleteRange.class::isInstance).count()
+                + queue.newestFirst().stream().mapToInt(full -> full.deletedRanges.size()).sum();
     }
 
     private WriteResult makeRoom() {
@@ -96,13 +105,34 @@ public final class BufferedStore implements KvStore {
 
     @Override
     public Snapshot snapshot() {
-        List<SortedChanges> runs = runs();
+        List<WriteBuffer> queued = queue.newestFirst();
         Snapshot stored = below.snapshot();
-        return new OverlayView(runs, stored, stored::close);
+        return overlay(buffer, queued, stored, stored::close);
     }
 
-    /// The newest first. Take them before reading the store below: a buffer may move there at any
-    /// time.
+    /// Take the `older` buffers before reading the store below: one may move there at any time.
+    private static Snapshot overlay(
+            WriteBuffer newest, List<WriteBuffer> older, View stored, Runnable release) {
+        List<SortedChanges> runs = new ArrayList<>();
+        WriteBuffer last = newest;
+        int next = 0;
+        last.addRunsTo(runs);
+        while (last.deletedRanges.isEmpty() && next < older.size()) {
+            last = older.get(next++);
+            last.addRunsTo(runs);
+        }
+        View earlier =
+                next == older.size()
+                        ? stored
+                        : overlay(
+                                older.get(next),
+                                older.subList(next + 1, older.size()),
+                                stored,
+                                () -> {});
+        for (var range : last.deletedRanges) earlier = new ViewWithoutRange(earlier, range);
+        return new OverlayView(runs, earlier, release);
+    }
+
     private List<SortedChanges> runs() {
         List<SortedChanges> runs = new ArrayList<>();
         buffer.addRunsTo(runs);
@@ -156,7 +186,7 @@ public final class BufferedStore implements KvStore {
 
     private final class LatestView implements View {
         private View now() {
-            return new OverlayView(runs(), below.latest(), () -> {});
+            return overlay(buffer, queue.newestFirst(), below.latest(), () -> {});
         }
 
         @Override

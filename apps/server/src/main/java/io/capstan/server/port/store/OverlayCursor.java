@@ -89,8 +89,10 @@ final class OverlayCursor implements KvStore.Cursor {
 
     @Override
     public boolean skipTo(Bytes target) {
-        if (direction < 0 || !stored.skipTo(target)) return false;
-        storedIsPassed = true;
+        // It may have read ahead, and no cursor can skip backwards.
+        boolean isThere = !storedIsPassed && (!hasStored || stored.key().compareTo(target) >= 0);
+        if (direction < 0 || (!isThere && !stored.skipTo(target))) return false;
+        storedIsPassed = !isThere;
         for (Remainder each : remainders) {
             int passed = Math.max(0, each.run.start(target) - each.next);
             each.next += passed;

@@ -1,5 +1,6 @@
 package io.capstan.server.port.store;
 
+import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvBatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,17 +21,49 @@ final class WriteBuffer {
 
     private PackedChanges.Position endOfRuns = PackedChanges.Position.FIRST;
 
-    /// The batch must not delete a range.
+    /// They take effect before all its other changes.
+    final List<KvBatch.Change.DeleteRange> deletedRanges = new ArrayList<>();
+
+    /// Only the first batch may delete ranges.
     void append(KvBatch batch) {
-        changes.append(batch);
+        changes.append(batch.deletesRange() ? takeRanges(batch) : batch);
+    }
+
+    /// Returns the other changes, without those that a later range deletes.
+    private KvBatch takeRanges(KvBatch batch) {
+        for (KvBatch.Change change : batch.changes())
+            if (change instanceof KvBatch.Change.DeleteRange range) deletedRanges.add(range);
+        KvBatch rest = new KvBatch();
+        int passed = 0;
+        for (KvBatch.Change change : batch.changes()) {
+            switch (change) {
+                case KvBatch.Change.DeleteRange _ -> passed++;
+                case KvBatch.Change.Delete(Bytes key) -> rest.delete(key);
+                case KvBatch.Change.Put(Bytes key, Bytes value) -> {
+                    if (!isDeleted(key, passed)) rest.put(key, value);
+                }
+            }
+        }
+        return rest;
+    }
+
+    private boolean isDeleted(Bytes key, int firstRange) {
+        for (int i = firstRange; i < deletedRanges.size(); i++)
+            if (deletedRanges.get(i).contains(key)) return true;
+        return false;
     }
 
     KvBatch changes() {
-        return changes.unpack(PackedChanges.Position.FIRST);
+        KvBatch rest = changes.unpack(PackedChanges.Position.FIRST);
+        if (deletedRanges.isEmpty()) return rest;
+        KvBatch all = new KvBatch();
+        deletedRanges.forEach(range -> all.deleteRange(range.from(), range.until()));
+        all.addAll(rest);
+        return all;
     }
 
     boolean isEmpty() {
-        return changes.end().equals(PackedChanges.Position.FIRST);
+        return changes.end().equals(PackedChanges.Position.FIRST) && deletedRanges.isEmpty();
     }
 
     long bytes() {

@@ -140,6 +140,25 @@ class BufferedStoreTest {
         assertThat(keys(Bytes.EMPTY, Bytes.EMPTY)).containsExactly(KEY);
         assertThat(store.estimatedBytes(KEY, KEY.prefixEnd())).isGreaterThan(large.length());
         assertThat(rocks.latest().get(KEY)).isEmpty();
+
+        KvBatch deletion = new KvBatch();
+        deletion.deleteRange(KEY, KEY.prefixEnd());
+        assertThat(store.write(deletion)).isEqualTo(KvStore.WriteResult.DONE);
+        assertThat(keys(Bytes.EMPTY, Bytes.EMPTY)).isEmpty();
+    }
+
+    @Test
+    void skippingLosesNoRowFromBeforeTheDeletionOfARange() {
+        store = new BufferedStore(rocks, _ -> {});
+        put(KEY);
+        KvBatch later = new KvBatch();
+        later.deleteRange(Bytes.utf8("x"), Bytes.utf8("y"));
+        later.put(Bytes.utf8("a"), KEY);
+        store.write(later);
+        try (KvStore.Cursor cursor = store.latest().scan(Bytes.EMPTY, Bytes.EMPTY)) {
+            assertThat(cursor.next() && cursor.skipTo(Bytes.utf8("b"))).isTrue();
+            assertThat(StoreModel.keys(cursor)).containsExactly(KEY);
+        }
     }
 
     @Test
