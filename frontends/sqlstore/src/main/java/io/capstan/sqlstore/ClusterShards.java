@@ -7,11 +7,15 @@ import io.capstan.client.net.ClusterPlacements;
 import io.capstan.client.net.Directories;
 import io.capstan.client.net.ShardBounds;
 import io.capstan.client.net.StatisticsReader;
+import io.capstan.client.net.Transaction;
+import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.sql.store.KvShards;
@@ -20,6 +24,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -136,5 +141,22 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
                 Directories.find(client.catalog(ReadOptions.DEFAULT), client.table(keyspace).id())
                         .filter(directory -> !directory.entries().isEmpty())
                         .isPresent());
+    }
+
+    @Override
+    public void clear(String keyspace, KeyRange keys, Guard guard) {
+        keyspaces.run(() -> {
+            try (Transaction open = client.begin(TransactionOptions.DEFAULT)) {
+                client.requireActive(Feature.CLEARED_RANGES, "clearing a range of rows");
+                // The shard of the first table decides the commit, and only it can clear.
+                open.delete(keyspaces.table(keyspace), keys.from());
+                open.clearUntil(keys.until());
+                if (open.get(keyspaces.table(guard.keyspace()), guard.key())
+                        .map(Row::value)
+                        .equals(Optional.of(guard.value()))) open.commit();
+            } catch (CapstanException _) {
+                // The caller deletes what is left row by row, and hears then what is wrong.
+            }
+        });
     }
 }

@@ -246,6 +246,9 @@ final class RequestRules {
     private void commit(CommitRequest commit) {
         requireOwn(commit.attempt());
         for (CommitRequest.TablePart part : commit.tables()) rows(table(part.table()), part.rows());
+        if (commit.clearsUntil().isPresent())
+            for (CommitRequest.TablePart part : commit.tables())
+                require(WRITE, table(part.table()), Bytes.EMPTY);
         for (ShardId shard : commit.preparedShards()) requireSomeKeys(table(tableOf(shard)));
     }
 

@@ -143,6 +143,8 @@ public enum Feature {
     LOCK_HANDOVER(14),
     /// The reads and the question to leaders by which a snapshot includes every earlier commit.
     FRESH_SNAPSHOTS(14),
+    /// The commit that deletes a range of rows, and its record in a shard.
+    CLEARED_RANGES(14),
     /// The row by which schema changes of SQL's tables run side by side. An older node would not
     /// wait for them.
     PARALLEL_SCHEMA_CHANGES(14),

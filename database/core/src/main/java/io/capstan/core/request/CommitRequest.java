@@ -1,5 +1,6 @@
 package io.capstan.core.request;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
@@ -20,6 +21,10 @@ import java.util.Optional;
 ///
 /// With `staging` it is a step of a transaction that is too large to be prepared. Then it commits
 /// and aborts nothing, and `preparedShards` are those that have staged parts.
+///
+/// With `clearsUntil`, a commit whose only write is a deletion may also delete all later rows
+/// before that key, as far as they lie in the same shard. It need not, so the client reads what is
+/// left.
 public record CommitRequest(
         Attempt attempt,
         int part,
@@ -29,7 +34,8 @@ public record CommitRequest(
         HybridTime after,
         boolean commitWait,
         CommitProtocol protocol,
-        Optional<Staging> staging)
+        Optional<Staging> staging,
+        Optional<Bytes> clearsUntil)
         implements Operation {
     /// The reads and writes in one table.
     public record TablePart(TableId table, ReadWriteSet rows) {}
@@ -57,6 +63,29 @@ public record CommitRequest(
                 after,
                 commitWait,
                 protocol,
+                Optional.empty());
+    }
+
+    public CommitRequest(
+            Attempt attempt,
+            int part,
+            boolean isLastPart,
+            List<TablePart> tables,
+            List<ShardId> preparedShards,
+            HybridTime after,
+            boolean commitWait,
+            CommitProtocol protocol,
+            Optional<Staging> staging) {
+        this(
+                attempt,
+                part,
+                isLastPart,
+                tables,
+                preparedShards,
+                after,
+                commitWait,
+                protocol,
+                staging,
                 Optional.empty());
     }
 
@@ -105,6 +134,7 @@ public record CommitRequest(
                 after,
                 commitWait,
                 protocol == CommitProtocol.TWO_PHASE ? "" : ", " + protocol,
-                staging.map(step -> ", " + step).orElse(""));
+                staging.map(step -> ", " + step).orElse("")
+                        + clearsUntil.map(end -> ", clears until " + end).orElse(""));
     }
 }

@@ -116,6 +116,8 @@ public final class RequestLimits {
 
     private static Optional<Outcome.Refused> commit(CommitRequest commit) {
         List<ReadWriteSet> sets = new ArrayList<>();
+        if (commit.clearsUntil().filter(end -> end.length() > MAX_KEY_BYTES).isPresent())
+            return refused(ErrorCode.MALFORMED, "the end of the range is longer than a key");
         for (CommitRequest.TablePart each : commit.tables()) sets.add(each.rows());
         return commit.staging().filter(staging -> !isWellFormed(staging, commit)).isPresent()
                 ? refused(ErrorCode.MALFORMED, "the step of staging does not fit its rows")

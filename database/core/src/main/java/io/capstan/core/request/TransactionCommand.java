@@ -102,14 +102,15 @@ public sealed interface TransactionCommand extends Command {
 
     /// Decides the attempt: checks the deciding shard's own reads and, if they are current, writes
     /// its rows. The entry's timestamp is the commit timestamp. All of `participants` have
-    /// prepared.
+    /// prepared. For `clearsUntil`, see [CommitRequest].
     record Commit(
             RequestTag tag,
             Attempt attempt,
             ReadWriteSet rows,
             List<ShardId> participants,
             HybridTime after,
-            Optional<Batch> batch)
+            Optional<Batch> batch,
+            Optional<Bytes> clearsUntil)
             implements TransactionCommand {
         public Commit {
             participants = List.copyOf(participants);
@@ -124,6 +125,16 @@ public sealed interface TransactionCommand extends Command {
             this(tag, attempt, rows, participants, after, Optional.empty());
         }
 
+        public Commit(
+                RequestTag tag,
+                Attempt attempt,
+                ReadWriteSet rows,
+                List<ShardId> participants,
+                HybridTime after,
+                Optional<Batch> batch) {
+            this(tag, attempt, rows, participants, after, batch, Optional.empty());
+        }
+
         @Override
         public String toString() {
             return String.format(
@@ -134,7 +145,8 @@ public sealed interface TransactionCommand extends Command {
                     rows,
                     participants,
                     after,
-                    batch.map(write -> ", " + write).orElse(""));
+                    batch.map(write -> ", " + write).orElse("")
+                            + clearsUntil.map(end -> ", clears until " + end).orElse(""));
         }
     }
 

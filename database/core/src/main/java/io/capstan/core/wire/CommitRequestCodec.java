@@ -28,6 +28,7 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
 
     private static final int THREE_PHASE = 2;
     private static final int STAGING = 4;
+    private static final int CLEARS = 8;
 
     @Override
     public void write(CommitRequest value, WireWriter out) {
@@ -40,8 +41,10 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
         out.u8(
                 (value.commitWait() ? COMMIT_WAIT : 0)
                         | (value.protocol() == CommitProtocol.THREE_PHASE ? THREE_PHASE : 0)
-                        | (value.staging().isPresent() ? STAGING : 0));
+                        | (value.staging().isPresent() ? STAGING : 0)
+                        | (value.clearsUntil().isPresent() ? CLEARS : 0));
         value.staging().ifPresent(staging -> StagingCodecs.STAGING.write(staging, out));
+        value.clearsUntil().ifPresent(out::bytes);
     }
 
     @Override
@@ -53,7 +56,7 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
         List<ShardId> preparedShards = ListCodec.read(in, SHARD);
         HybridTime after = TIME.read(in);
         int options = in.u8();
-        if (options > (COMMIT_WAIT | THREE_PHASE | STAGING))
+        if (options > (COMMIT_WAIT | THREE_PHASE | STAGING | CLEARS))
             throw new MalformedDataException("unknown options of a commit: " + options);
         return new CommitRequest(
                 attempt,
@@ -68,6 +71,7 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
                         : CommitProtocol.TWO_PHASE,
                 (options & STAGING) != 0
                         ? Optional.of(StagingCodecs.STAGING.read(in))
-                        : Optional.empty());
+                        : Optional.empty(),
+                (options & CLEARS) != 0 ? Optional.of(in.bytes()) : Optional.empty());
     }
 }

@@ -35,6 +35,9 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
 
     private static final int STAGE = 11;
 
+    /// The end of a range, followed by the `Commit` that clears it.
+    private static final int COMMIT_AND_CLEAR = 12;
+
     private static final Codec<Optional<Bytes>> FAILED_KEY = optional(BytesCodec.INSTANCE);
 
     @Override
@@ -51,6 +54,7 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 ROWS.write(prepare.rows(), out);
             }
             case TransactionCommand.Commit commit -> {
+                commit.clearsUntil().ifPresent(end -> out.u8(COMMIT_AND_CLEAR).bytes(end));
                 out.u8(commit.batch().isEmpty() ? COMMIT : COMMIT_BATCH);
                 RequestTagCodec.INSTANCE.write(commit.tag(), out);
                 ATTEMPT.write(commit.attempt(), out);
@@ -117,6 +121,20 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 voteRequest);
     }
 
+    private static TransactionCommand readCommit(
+            Optional<Bytes> clearsUntil, int kind, WireReader in) {
+        if (kind != COMMIT && kind != COMMIT_BATCH)
+            throw new MalformedDataException("a command of kind " + kind + " clears a range");
+        return new TransactionCommand.Commit(
+                RequestTagCodec.INSTANCE.read(in),
+                ATTEMPT.read(in),
+                ROWS.read(in),
+                ListCodec.read(in, SHARD),
+                TIME.read(in),
+                kind == COMMIT ? Optional.empty() : readBatch(in),
+                clearsUntil);
+    }
+
     private static Optional<TransactionCommand.Batch> readBatch(WireReader in) {
         return Optional.of(
                 new TransactionCommand.Batch(
@@ -129,14 +147,8 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
         return switch (kind) {
             case PREPARE, PREPARE_BATCH -> readPrepare(Optional.empty(), kind, in);
             case PREPARE_AND_VOTE -> readPrepare(Optional.of(VOTE_REQUEST.read(in)), in.u8(), in);
-            case COMMIT, COMMIT_BATCH ->
-                    new TransactionCommand.Commit(
-                            RequestTagCodec.INSTANCE.read(in),
-                            ATTEMPT.read(in),
-                            ROWS.read(in),
-                            ListCodec.read(in, SHARD),
-                            TIME.read(in),
-                            kind == COMMIT ? Optional.empty() : readBatch(in));
+            case COMMIT, COMMIT_BATCH -> readCommit(Optional.empty(), kind, in);
+            case COMMIT_AND_CLEAR -> readCommit(Optional.of(in.bytes()), in.u8(), in);
             case STAGE ->
                     new TransactionCommand.Stage(
                             RequestTagCodec.INSTANCE.read(in),

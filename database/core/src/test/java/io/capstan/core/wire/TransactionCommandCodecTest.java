@@ -44,6 +44,21 @@ class TransactionCommandCodecTest {
                         + "000000000000000000000000000000000301016b");
     }
 
+    @Test
+    void aCommitThatClearsARangeKeepsItsBytes() {
+        assertBytes(
+                new TransactionCommand.Commit(
+                        TAG,
+                        ATTEMPT,
+                        ReadWriteSet.EMPTY,
+                        List.of(),
+                        HybridTime.ZERO,
+                        Optional.empty(),
+                        Optional.of(Bytes.utf8("k"))),
+                "0c016b020000000000000001020200000000000000000000000000000000030400"
+                        + "0000000000000501000000000000000000000000");
+    }
+
     private static void assertBytes(TransactionCommand step, String hex) {
         Bytes bytes = TransactionCommandCodec.INSTANCE.encode(step);
         assertThat(bytes.hex()).isEqualTo(hex);

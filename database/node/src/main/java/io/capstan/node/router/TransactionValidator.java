@@ -42,6 +42,10 @@ public final class TransactionValidator {
             tooEarly = catalog.versionRefusal(Feature.THREE_PHASE_COMMIT, "commit=3pc");
             if (tooEarly.isPresent()) return tooEarly;
         }
+        if (commit.clearsUntil().isPresent()) {
+            tooEarly = catalog.versionRefusal(Feature.CLEARED_RANGES, "clearing a range of rows");
+            if (tooEarly.isPresent()) return tooEarly;
+        }
         for (CommitRequest.TablePart part : commit.tables()) {
             Optional<Outcome.Refused> refusal = tableRefusal(part.table(), catalog);
             if (refusal.isPresent()) return refusal;

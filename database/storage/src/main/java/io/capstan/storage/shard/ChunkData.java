@@ -13,10 +13,14 @@ import java.util.zip.CRC32C;
 /// without shard and generation. An empty `until` marks the end of the snapshot. The encoded form
 /// starts with a checksum.
 ///
-/// Every chunk also has its state's [#GC_HORIZON], if there is one. The chunks of one installation
-/// can come from replicas that have removed different versions.
+/// Every chunk also has its state's [#GC_HORIZON], if there is one, and its cleared ranges. The
+/// chunks of one installation can come from replicas that have removed different versions.
 record ChunkData(Bytes from, Bytes until, List<Bytes> keys, List<Bytes> values) {
     static final Bytes GC_HORIZON = Bytes.wrap(new byte[] {StoreKeys.GC_HORIZON});
+
+    static boolean isInEveryChunk(Bytes key) {
+        return key.equals(GC_HORIZON) || key.at(0) == StoreKeys.CLEARED;
+    }
 
     Optional<Bytes> gcHorizon() {
         int index = keys.indexOf(GC_HORIZON);
@@ -43,7 +47,7 @@ record ChunkData(Bytes from, Bytes until, List<Bytes> keys, List<Bytes> values) 
             Bytes key = in.bytes();
             boolean inside =
                     key.compareTo(from) >= 0 && (until.isEmpty() || key.compareTo(until) < 0);
-            if (key.isEmpty() || !(inside || key.equals(GC_HORIZON)))
+            if (key.isEmpty() || !(inside || isInEveryChunk(key)))
                 throw new MalformedDataException("a snapshot chunk holds a row outside its bounds");
             keys.add(key);
             values.add(in.bytes());

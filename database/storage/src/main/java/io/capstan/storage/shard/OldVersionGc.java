@@ -5,6 +5,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +25,21 @@ final class OldVersionGc implements ShardGc {
     /// seeks.
     private static final int SEEK_COST = 8;
 
+    private static final int MAX_RANGES_PER_STEP = 8;
+
     private final KvStore store;
     private final RowsToClean toClean;
+    private final ClearedRanges cleared;
     private final VersionSpan span;
     private final HybridTime logTime;
     private final Supplier<HybridTime> latestHorizon;
     private final EmptiedRanges emptied = new EmptiedRanges();
     private HybridTime nextExpiry = HybridTime.MAX;
     private @Nullable RowRanges pass;
+
+    /// The rewritten ranges whose hidden versions this pass removes.
+    private final List<ClearedRange> swept = new ArrayList<>();
+
     private int rowsOutside;
     private int keptOfRow;
     private Bytes from;
@@ -46,6 +54,7 @@ final class OldVersionGc implements ShardGc {
             KvStore store,
             VersionSpan span,
             RowsToClean toClean,
+            ClearedRanges cleared,
             HybridTime logTime,
             Supplier<HybridTime> latestHorizon) {
         this.latestHorizon = latestHorizon;
@@ -53,6 +62,7 @@ final class OldVersionGc implements ShardGc {
         this.store = store;
         this.span = span;
         this.toClean = toClean;
+        this.cleared = cleared;
         from = span.from();
     }
 
@@ -69,11 +79,18 @@ final class OldVersionGc implements ShardGc {
     @Override
     public boolean runStep(HybridTime wanted, int limit, KvBatch batch) {
         HybridTime horizon = HybridTime.min(wanted, latestHorizon.get());
-        if (pass == null) pass = toClean.beginPass();
+        cleared.removalsWritten();
+        if (pass == null) pass = beginPass(horizon);
+        swept.removeIf(range -> range.time().isAfter(horizon));
+        // The step may jump over the rest of the row, which its tombstone must then go on hiding.
+        if (swept.isEmpty()
+                && !deletion.isEmpty()
+                && cleared.contain(StoreKeys.routingKey(deletion))) deletion = Bytes.EMPTY;
+        KvStore.View versions = cleared.over(store.latest(), swept.isEmpty());
         for (int left = limit; left > 0; left -= SEEK_COST) {
-            try (KvStore.Cursor cursor = span.scan(store.latest(), from)) {
+            try (KvStore.Cursor cursor = span.scan(versions, from)) {
                 for (; left > 0; left--) {
-                    if (!cursor.next()) return endPass(batch);
+                    if (!cursor.next()) return endPass(horizon, batch);
                     if (row.isEmpty() || !StoreKeys.sameRow(cursor.key(), row)) {
                         finishRow(batch);
                         if (skipsFrom(cursor.key(), pass)) break;
@@ -98,13 +115,36 @@ final class OldVersionGc implements ShardGc {
         return true;
     }
 
-    private boolean endPass(KvBatch batch) {
+    private RowRanges beginPass(HybridTime horizon) {
+        cleared.all()
+                .filter(range -> range.isRewritten() && !range.time().isAfter(horizon))
+                .forEach(swept::add);
+        swept.forEach(range -> toClean.add(range.keys()));
+        return toClean.beginPass();
+    }
+
+    /// After it has removed ranges, the pass takes one more step, in which the store has that
+    /// batch.
+    private boolean endPass(HybridTime horizon, KvBatch batch) {
         finishRow(batch);
         emptied.endRange();
+        row = Bytes.EMPTY;
+        List<ClearedRange> over =
+                cleared.all()
+                        .filter(range ->
+                                range.isRewritten()
+                                        ? swept.contains(range)
+                                        : !range.time().isAfter(horizon))
+                        .limit(MAX_RANGES_PER_STEP)
+                        .toList();
+        over.forEach(range -> cleared.remove(range, batch));
+        from = span.until();
+        if (!over.isEmpty()) return false;
+        swept.clear();
+        cleared.all().forEach(range -> nextExpiry = HybridTime.min(nextExpiry, range.time()));
         toClean.endPass();
         pass = null;
         from = span.from();
-        row = Bytes.EMPTY;
         return true;
     }
 

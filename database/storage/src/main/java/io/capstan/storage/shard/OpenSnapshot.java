@@ -110,7 +110,7 @@ final class OpenSnapshot implements AutoCloseable {
         try (KvStore.Cursor cursor = cursorAt(start)) {
             while (cursor.next()) {
                 Bytes key = cursor.key();
-                if (key.equals(ChunkData.GC_HORIZON)) continue;
+                if (ChunkData.isInEveryChunk(key)) continue;
                 if (bytes >= maxBytes) {
                     until = key;
                     break;
@@ -125,6 +125,13 @@ final class OpenSnapshot implements AutoCloseable {
                     keys.add(ChunkData.GC_HORIZON);
                     values.add(horizon);
                 });
+        Bytes cleared = layout.section(StoreKeys.CLEARED);
+        try (KvStore.Cursor ranges = view.scan(cleared, cleared.prefixEnd())) {
+            while (ranges.next()) {
+                keys.add(ranges.key().slice(StoreKeys.SPACE, ranges.key().length()));
+                values.add(ranges.value());
+            }
+        }
         return new ChunkData(start, until, keys, values);
     }
 

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
@@ -91,6 +92,17 @@ public final class PreparedParts {
         return staged.isEmpty()
                 ? Optional.empty()
                 : staged.lookups().sealedWriterIn(from, until, time);
+    }
+
+    /// False if no part reads or writes a row of this range of a range table.
+    boolean mayReserveIn(KeyRange range) {
+        return !staged.isEmpty()
+                || !writersIn(range.from(), range.until()).isEmpty()
+                || keyReaders.keySet().stream().anyMatch(range::contains)
+                || pageReaders.stream()
+                        .flatMap(part -> part.rows().pageReads().stream())
+                        .anyMatch(page ->
+                                KeyRangeCheck.overlap(range, page.routingKeys()).isPresent());
     }
 
     private SortedMap<Bytes, PreparedPart> writersIn(Bytes from, Bytes until) {

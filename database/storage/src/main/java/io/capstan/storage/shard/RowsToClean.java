@@ -1,6 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -53,6 +54,14 @@ final class RowsToClean {
         unsorted.add(key.compact());
         unsortedBytes += UNSORTED_KEY_OVERHEAD + key.length();
         if (unsortedBytes > maxBytes) sort();
+    }
+
+    void add(KeyRange keys) {
+        noted =
+                withinLimit(
+                        noted.union(
+                                new RowRanges(
+                                        List.of(shortened(keys.from()), shortened(keys.until())))));
     }
 
     private void sort() {

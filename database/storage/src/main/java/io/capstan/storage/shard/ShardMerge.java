@@ -1,6 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
@@ -37,6 +38,8 @@ record ShardMerge(FrozenState right) implements BoundsChange {
         SectionClaims.release(before.versionSpan(), left.ownSpace(), view, batch);
         copy(StoreKeys.VERSIONS, space, batch);
         copy(StoreKeys.UNFINISHED, left.ownSpace(), batch);
+        before.cleared().copyTo(left.section(StoreKeys.CLEARED), KeyRange.ALL, batch);
+        copy(StoreKeys.CLEARED, left.ownSpace(), batch);
         addGcHorizon(before, batch);
     }
 

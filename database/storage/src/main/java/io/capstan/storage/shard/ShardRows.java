@@ -38,6 +38,7 @@ public final class ShardRows {
     private final VersionSpan span;
     private final Partitioning partitioning;
     private final UnflushedVersions changes;
+    private final ClearedRanges cleared;
     private final MergedRows merged;
     private final ShardChanges feeds;
     private StateLayout layout;
@@ -55,7 +56,8 @@ public final class ShardRows {
         this.layout = layout;
         partitioning = descriptor.partitioning();
         span = new VersionSpan(layout.versions(), descriptor.range());
-        changes = new UnflushedVersions(span, partitioning, cache);
+        cleared = new ClearedRanges(store, section(StoreKeys.CLEARED), span);
+        changes = new UnflushedVersions(span, partitioning, cache, cleared);
         feeds =
                 new ShardChanges(
                         new StoredChanges(
@@ -86,9 +88,14 @@ public final class ShardRows {
         return versionsIn(store.latest());
     }
 
-    /// The versions in this present view of the store, with those that are still staged.
+    /// The versions in this present view of the store, with those that are still staged, and the
+    /// deletions of cleared ranges.
     KvStore.View versionsIn(KvStore.View view) {
-        KvStore.View all = view;
+        return versionsIn(view, false);
+    }
+
+    private KvStore.View versionsIn(KvStore.View view, boolean jumps) {
+        KvStore.View all = cleared.over(view, jumps);
         for (StagedVersions.Commit commit : stagedCommits)
             all = new StagedVersions(view, all, commit);
         return all;
@@ -99,7 +106,7 @@ public final class ShardRows {
     }
 
     /// Any number of rows have got versions at this time, of which no cache has heard.
-    void stagedRowsCommitted(HybridTime time) {
+    void changedUnseen(HybridTime time) {
         changes.forgetStoredRows();
         feeds.writtenUnreported(time);
     }
@@ -107,6 +114,26 @@ public final class ShardRows {
     /// The next batch has a version of this row that was staged.
     void stagedRowMoved(Bytes routingKey) {
         changes.toClean.add(routingKey);
+        cleared.rowWritten(routingKey);
+    }
+
+    /// The part of [from, until) that the shard can [#clear].
+    Optional<KeyRange> clearable(Bytes from, Bytes until) {
+        return partitioning == Partitioning.RANGE && from.compareTo(until) < 0
+                ? KeyRangeCheck.overlap(span.range(), new KeyRange(from, until))
+                : Optional.empty();
+    }
+
+    /// Deletes all rows in the range. No change may wait for its batch.
+    void clear(KeyRange keys, HybridTime time, RunningDigest history) {
+        var range = new ClearedRange(keys, time, false);
+        cleared.put(range);
+        history.add(range.encode());
+        changedUnseen(time);
+    }
+
+    ClearedRanges cleared() {
+        return cleared;
     }
 
     /// The memory in which the shard notes which rows its garbage collector must visit.
@@ -178,7 +205,7 @@ public final class ShardRows {
     RowView newest(HybridTime applied) {
         return mergesConcurrentWrites
                 ? mergedAt(applied)
-                : changes.viewOver(latest(), HybridTime.MAX);
+                : changes.viewOver(versionsIn(store.latest(), true), HybridTime.MAX);
     }
 
     /// The rows as of a time. Everything applied must already be in the store.
@@ -197,7 +224,7 @@ public final class ShardRows {
     public PartReader partReader(RowsToRead.Part part, HybridTime asOf) {
         Invariant.check(changes.isEmpty(), "%s is read at %s within a batch", layout.shard(), asOf);
         KvStore.Snapshot snapshot = store.snapshot();
-        return stagedCommits.isEmpty()
+        return stagedCommits.isEmpty() && !cleared.overlap(part.span())
                 ? PartReader.cached(snapshot, changes.scanned(), span, partitioning, part, asOf)
                 : new PartReader(
                         snapshot, versionsIn(snapshot), null, span, partitioning, part, asOf);
@@ -263,7 +290,7 @@ public final class ShardRows {
         return mergesConcurrentWrites
                 ? new TombstoneGc(store, merged, section(StoreKeys.MERGED), everywhere, tableTtl)
                 : new OldVersionGc(
-                        store, span, changes.toClean, writtenStamp, this::latestRemovable);
+                        store, span, changes.toClean, cleared, writtenStamp, this::latestRemovable);
     }
 
     /// A time from which on the state has all versions; empty if none was recorded.
@@ -293,6 +320,7 @@ public final class ShardRows {
 
     void addTo(KvBatch batch) {
         changes.addTo(batch);
+        cleared.drainTo(batch);
         merged.addTo(batch);
     }
 

@@ -32,6 +32,8 @@ record ShardSplit(
     public void addTo(KvBatch batch, KvStore.View view, ShardRows before) {
         StateLayout left = leftLayout(view, before.layout());
         left.addTo(batch);
+        var kept = new KeyRange(before.versionSpan().range().from(), givenUp.from());
+        before.cleared().copyTo(left.section(StoreKeys.CLEARED), kept, batch);
         if (right.isPresent() && StateGenerations.owner(view, right.get().shard()).isEmpty()) {
             addRightHalf(right.get(), left, before, view, batch);
         } else {
@@ -75,6 +77,7 @@ record ShardSplit(
         StateLayout layout =
                 new StateLayout(shard, generation, 0, left.rowSpace(), own, left.inherited());
         layout.addTo(batch);
+        before.cleared().copyTo(layout.section(StoreKeys.CLEARED), givenUp, batch);
         batch.put(layout.section(StoreKeys.APPLIED), applied.encode());
         batch.put(layout.section(StoreKeys.DESCRIPTOR), StoredDescriptor.encode(half));
         dedup.forEach((client, row) -> batch.put(StoreKeys.dedup(shard, generation, client), row));

@@ -514,8 +514,11 @@ public final class ShardStore {
     }
 
     /// Whether the next entry has to wait until the batch is written, because of a [staged
-    /// part][StagedParts]. `next` is its command, if it has one.
+    /// part][StagedParts] or a cleared range. `next` is its command, if it has one.
     public boolean mustWriteBefore(@Nullable Command next) {
+        if (next instanceof TransactionCommand.Commit commit
+                && commit.clearsUntil().isPresent()
+                && hasPending()) return true;
         StagedParts staged = transactions.staged();
         return staged.awaitsWrite() || (next != null && hasPending() && staged.isCommittedBy(next));
     }

@@ -137,7 +137,7 @@ public final class StagedParts {
         part.committedAt = time;
         save(part);
         showCommitted();
-        rows.stagedRowsCommitted(time);
+        rows.changedUnseen(time);
     }
 
     /// Moves the next rows of a committed part to the versions. Returns false if they were the

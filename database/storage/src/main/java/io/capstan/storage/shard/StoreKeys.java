@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 /// | `o` | 0 | generation | empty: this generation is being deleted |
 /// | `s` | 0 | generation and section, user's space | empty: a claim ([SectionClaims]) |
 /// | `a` | n | | applied: index, term, stamp, history |
+/// | `c` | n | time, first routing key | a [ClearedRange] |
 /// | `d` | n | | descriptor |
 /// | `e` | n | | in memory tables: the fence of the state's [io.capstan.kernel.log.EmptyState] |
 /// | `f` | n | | the epoch in which the shard was frozen for a merge |
@@ -61,6 +62,7 @@ final class StoreKeys {
     static final byte GROUPED_COMMITS = 'g';
     static final byte UNFINISHED = 'u';
     static final byte GC_HORIZON = 'k';
+    static final byte CLEARED = 'c';
     static final byte FENCE = 'e';
 
     /// The generation number for data that outlives the generations.

@@ -3,12 +3,14 @@ package io.capstan.storage.shard;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
@@ -218,10 +220,22 @@ public final class TransactionStateMachine {
         if (result instanceof TransactionResult.Aborted) outcomes.record(attempt, result, stamp);
         if (!(result instanceof TransactionResult.Committed committed)) return result;
         outcomes.recordDecidedCommit(attempt, committed);
-        KvStateMachine.write(commit.writes(), rows.writes(stamp, history));
+        Optional<KeyRange> cleared = rangeToClear(commit);
+        if (cleared.isPresent()) rows.clear(cleared.get(), stamp, history);
+        else KvStateMachine.write(commit.writes(), rows.writes(stamp, history));
         if (hasParticipants)
             outcomes.addUnfinished(new UnfinishedCommit(attempt, stamp, commit.participants()));
         return result;
+    }
+
+    /// A prepared part may commit at an earlier time, and so below the range's deletions.
+    private Optional<KeyRange> rangeToClear(TransactionCommand.Commit commit) {
+        if (commit.clearsUntil().isEmpty()
+                || commit.writes().size() != 1
+                || !(commit.writes().getFirst() instanceof Mutation.Delete first))
+            return Optional.empty();
+        return rows.clearable(first.key(), commit.clearsUntil().get())
+                .filter(range -> !prepared.mayReserveIn(range));
     }
 
     private TransactionResult abort(Attempt attempt, TransactionResult reason, HybridTime stamp) {

@@ -25,6 +25,7 @@ final class UnflushedVersions {
 
     private final VersionSpan span;
     private final Partitioning partitioning;
+    private final ClearedRanges cleared;
     private final RowCache sharedCache;
     private RowCache.CachePartition cache;
     private final ScanCache.Partition scanned;
@@ -44,7 +45,9 @@ final class UnflushedVersions {
     @Nullable DeadlineIndex deadlines;
 
     /// `span`: the shard's versions in the store. `cache`: the cache of stored rows.
-    UnflushedVersions(VersionSpan span, Partitioning partitioning, RowCache cache) {
+    UnflushedVersions(
+            VersionSpan span, Partitioning partitioning, RowCache cache, ClearedRanges cleared) {
+        this.cleared = cleared;
         this.span = span;
         this.partitioning = partitioning;
         sharedCache = cache;
@@ -153,6 +156,7 @@ final class UnflushedVersions {
                 Bytes routingKey = partitioning.routingKey(key);
                 Bytes storeKey = StoreKeys.version(span.section(), routingKey, stamp);
                 versions.add(new Version(routingKey, row, storeKey, stored));
+                cleared.rowWritten(routingKey);
                 bytes += storeKey.length() + stored.length();
                 if (row.isPresent()) deletedRanges.rowWritten(routingKey);
                 else deletedRanges.rowDeleted(routingKey, SeenRows.NONE, HybridTime.ZERO);

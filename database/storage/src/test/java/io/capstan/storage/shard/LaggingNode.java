@@ -45,7 +45,7 @@ final class LaggingNode {
         var log = cluster.logs.getOrDefault(replica.shard(), new TreeMap<>());
         for (int done = 0; done < most; done++) {
             SplittingCluster.Entry entry = log.get(replica.appliedIndex() + 1);
-            if (entry == null || replica.splitsAndMerges().mustWriteBefore(entry.changesBounds()))
+            if (entry == null || replica.splitsAndMerges().mustWriteBefore(entry.beginsBatch()))
                 return;
             entry.replay().accept(replica, right -> !replicas.containsKey(right));
         }

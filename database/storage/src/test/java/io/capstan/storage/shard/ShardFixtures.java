@@ -13,18 +13,23 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.TransactionId;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
 import java.util.List;
+import java.util.Optional;
 
 /// Shared test data and helpers of this package.
 final class ShardFixtures {
@@ -107,5 +112,19 @@ final class ShardFixtures {
 
     static Result.Rows rows(Outcome outcome) {
         return (Result.Rows) ((Outcome.Done) outcome).result();
+    }
+
+    static Command clear(long millis, String from, String until) {
+        var rows =
+                new ReadWriteSet(
+                        List.of(), List.of(), List.of(new Mutation.Delete(Bytes.utf8(from))));
+        return new TransactionCommand.Commit(
+                tag(9, 1, 1, Long.MAX_VALUE),
+                Attempt.first(new TransactionId(millis, -1)),
+                rows,
+                List.of(),
+                HybridTime.ZERO,
+                Optional.empty(),
+                Optional.of(Bytes.utf8(until)));
     }
 }

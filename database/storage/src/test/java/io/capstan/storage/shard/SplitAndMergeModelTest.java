@@ -17,11 +17,13 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +33,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A table splits and merges under writes and retries, while a node follows it with lag, garbage
-/// collection, snapshots, dropped replicas and crashes. Each replica must always show exactly the
-/// history of its range. `-Dseeds=N` runs more seeds.
+/// A table splits and merges under writes, cleared ranges and retries, while a node follows it with
+/// lag, garbage collection, snapshots, dropped replicas and crashes. Each replica must always show
+/// exactly the history of its range. `-Dseeds=N` runs more seeds.
 class SplitAndMergeModelTest {
     private static final int STEPS = 250;
     private static final long MIN_VERSION_AGE_MILLIS = 30;
@@ -44,8 +46,10 @@ class SplitAndMergeModelTest {
     /// A command, and what every retry of it must return.
     private record Sent(String key, Command command, Result result, long millis) {}
 
+    /// In seed 337 a range is cleared while the collector is in the middle of a deleted row.
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("seeds", 12));
+        return LongStream.concat(
+                LongStream.of(337), LongStream.rangeClosed(1, Long.getLong("seeds", 40)));
     }
 
     @ParameterizedTest
@@ -77,6 +81,8 @@ class SplitAndMergeModelTest {
             if (oneIn(9)) cluster.split(any(KEYS));
             else if (oneIn(12)) cluster.merge(any(KEYS));
             else if (oneIn(3) && !sent.isEmpty()) retry(any(sent));
+            else if (partitioning == Partitioning.RANGE && oneIn(8))
+                clear(any(KEYS), any(KEYS) + "z");
             else send(any(KEYS));
             if (oneIn(60)) cluster.millis += 4 * HOUR_MILLIS;
             if (oneIn(30)) cluster.restart();
@@ -114,6 +120,17 @@ class SplitAndMergeModelTest {
                     .put(cluster.now(), value.map(its -> new Row(utf8(key), its, cluster.now())));
         }
 
+        private void clear(String from, String until) {
+            if (from.compareTo(until) > 0) return;
+            var range = new KeyRange(utf8(from), utf8(until));
+            cluster.result(from, ShardFixtures.clear(cluster.millis, from, until));
+            history.forEach((key, versions) -> {
+                if (range.contains(key)
+                        && cluster.leaderOf(from).descriptor().range().contains(key))
+                    versions.put(cluster.now(), Optional.empty());
+            });
+        }
+
         private void retry(Sent first) {
             Result again = cluster.result(first.key(), first.command());
             if (cluster.millis - first.millis() < TransactionLimits.OUTCOME_RETENTION.toMillis())
@@ -146,6 +163,11 @@ class SplitAndMergeModelTest {
             List<Row> expected = rowsOf(replica, now);
             assertThat(rows(replica.read(all))).isEqualTo(expected);
             assertThat(rows(replica.read(new Query.Get(keysOf(replica))))).isEqualTo(expected);
+            VersionSpan span = replica.rows().versionSpan();
+            KvStore.View versions = replica.rows().versionsIn(replica.rows().stored());
+            assertThat(keys(versions.scanBackward(span.from(), span.until())).reversed())
+                    .isSorted()
+                    .isEqualTo(keys(span.scan(versions, span.from())));
             HybridTime past =
                     replica.rows().gcHorizon().orElse(byPolicy()).plusMillis(random.below(20));
             if (!past.isAfter(now))
@@ -185,6 +207,14 @@ class SplitAndMergeModelTest {
                 check(leader);
                 ShardStore replica = node.replicas.get(leader.shard());
                 if (replica == null || replica.isUninitialized()) continue;
+                for (int step = 0; step < 12; step++) {
+                    node.collectGarbage(replica, cluster.now(), byPolicy(), 1_000);
+                    node.endTurn();
+                }
+                assertThat(replica.rows().cleared().all()).isEmpty();
+                VersionSpan span = replica.rows().versionSpan();
+                assertThat(keys(span.scan(node.store.latest(), span.from())))
+                        .hasSameSizeAs(rowsOf(replica, cluster.now()));
                 assertThat(replica.digest()).isEqualTo(leader.digest());
                 assertThat(replica.history()).isEqualTo(leader.history());
             }
@@ -192,6 +222,13 @@ class SplitAndMergeModelTest {
             node.endTurn();
             node.assertNoOrphanRows();
             assertThat(node.store.rows).isEmpty();
+        }
+
+        private static List<Bytes> keys(KvStore.Cursor cursor) {
+            List<Bytes> keys = new ArrayList<>();
+            while (cursor.next()) keys.add(cursor.key());
+            cursor.close();
+            return keys;
         }
 
         private static List<Row> rows(Outcome outcome) {

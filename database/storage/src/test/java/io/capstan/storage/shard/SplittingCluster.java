@@ -10,6 +10,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
@@ -26,7 +27,7 @@ import java.util.function.Predicate;
 /// once; another replica can [repeat][Entry#replay] it later.
 final class SplittingCluster {
     /// `replay` gets a replica, and says of a new right half whether that node may create it.
-    record Entry(boolean changesBounds, BiConsumer<ShardStore, Predicate<ShardId>> replay) {}
+    record Entry(boolean beginsBatch, BiConsumer<ShardStore, Predicate<ShardId>> replay) {}
 
     final MemoryStore store = new MemoryStore();
 
@@ -54,12 +55,16 @@ final class SplittingCluster {
     Outcome apply(ShardStore leader, Command command) {
         long index = leader.appliedIndex() + 1;
         HybridTime stamp = HybridTime.ofMillis(++millis);
+        boolean clears =
+                command instanceof TransactionCommand.Commit commit
+                        && commit.clearsUntil().isPresent();
+        if (clears) write();
         Outcome outcome = leader.apply(index, 1, stamp, command);
         log(leader)
                 .put(
                         index,
                         new Entry(
-                                false,
+                                clears,
                                 (replica, _) ->
                                         assertThat(replica.apply(index, 1, stamp, command))
                                                 .isEqualTo(outcome)));

@@ -159,7 +159,13 @@ final class TwoPhaseCommit {
                 request,
                 decider,
                 new TransactionCommand.Commit(
-                        tag(), commit.attempt(), decidersRows, participants, after, batch),
+                        tag(),
+                        commit.attempt(),
+                        decidersRows,
+                        participants,
+                        after,
+                        batch,
+                        commit.clearsUntil()),
                 outcome -> {
                     mayHaveCommitted = !(outcome instanceof Outcome.Refused);
                     if (outcome instanceof Outcome.Done done && !isEarlierAnswer(done))

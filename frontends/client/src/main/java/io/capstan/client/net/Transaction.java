@@ -95,6 +95,12 @@ public final class Transaction implements AutoCloseable {
         return port.start(() -> core.getAndTryLock(table.entry(), keys, toLock, mode));
     }
 
+    /// See [TransactionCore#clearUntil].
+    @Internal
+    public void clearUntil(Bytes end) {
+        port.run(() -> core.clearUntil(end));
+    }
+
     /// See [TransactionCore#unlock].
     @Internal
     public CompletionStage<?> unlockAsync() {

@@ -105,7 +105,9 @@ final class CommitSender {
                                 shards,
                                 after,
                                 reads.usesCommitWait(),
-                                protocol))
+                                protocol,
+                                Optional.empty(),
+                                buffer.clearsUntil))
                 .then(this::answered);
     }
 

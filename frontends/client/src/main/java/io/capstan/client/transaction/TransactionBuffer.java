@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,8 @@ final class TransactionBuffer {
     /// About as many reads as a transaction remembers that does not stage. One with more cannot
     /// move its snapshot.
     private static final long MAX_EARLIER_READ_BYTES = 64 << 20;
+
+    Optional<Bytes> clearsUntil = Optional.empty();
 
     private final Map<TableId, TableBuffer> tables = new LinkedHashMap<>();
     private final List<UndoRecord> undoLog = new ArrayList<>();

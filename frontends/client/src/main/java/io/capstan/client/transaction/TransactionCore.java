@@ -6,6 +6,7 @@ import io.capstan.client.transaction.TransactionReads.Locking;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
@@ -471,6 +472,11 @@ public final class TransactionCore {
         } catch (TransactionFailure e) {
             throw failed(e);
         }
+    }
+
+    /// See [CommitRequest#clearsUntil].
+    public void clearUntil(Bytes end) {
+        buffer.clearsUntil = Optional.of(end);
     }
 
     /// Ends the transaction, whatever the result. Gives the commit timestamp.

@@ -10,6 +10,13 @@ import java.util.SortedMap;
 /// The shards into which the store divides its keyspaces. Nothing here is transactional. Ranges are
 /// those of keys in an ordered keyspace, and of hashes in any other.
 public interface KvShards {
+    /// A row with the value that it must have.
+    record Guard(String keyspace, Bytes key, Bytes value) {}
+
+    /// Tries to delete the keys that lie in the shard of the first, with one log entry and only
+    /// while the guard holds. It may delete fewer or none.
+    default void clear(String keyspace, KeyRange keys, Guard guard) {}
+
     /// One shard, with the names of the nodes that have a replica.
     record Shard(String id, KeyRange range, List<String> nodes) {}
 

@@ -127,7 +127,7 @@ public final class Engine {
     public boolean removeUnusedStorage(KvDatabase store, WaitLimit limit) {
         boolean finished = true;
         for (Database database : databases(store, limit)) {
-            finished &= new StorageCleaner(database).run();
+            finished &= new StorageCleaner(database, environment.minRowsToClear()).run();
             if (database.hasAvailableTables()) finished &= new IndexFilling(database).run();
         }
         return finished;

@@ -4,6 +4,7 @@ import io.capstan.sql.api.SqlChanges;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.memory.SqlMemory;
+import io.capstan.sql.table.transaction.StorageCleaner;
 import java.util.Optional;
 
 /// Time and randomness for sessions. Many threads call it at once.
@@ -27,5 +28,10 @@ public interface Environment {
 
     default SqlChanges changes() {
         throw SqlException.unsupported("a feed without a cluster");
+    }
+
+    /// The simulator lowers it, because its tables are small.
+    default int minRowsToClear() {
+        return StorageCleaner.MIN_ROWS_TO_CLEAR;
     }
 }

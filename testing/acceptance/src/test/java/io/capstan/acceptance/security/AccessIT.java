@@ -39,6 +39,7 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionCommand;
@@ -48,6 +49,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
@@ -189,6 +191,17 @@ class AccessIT {
                         List.of(shard.shard()),
                         HybridTime.ZERO,
                         false),
+                new CommitRequest(
+                        attempt,
+                        0,
+                        true,
+                        List.of(new CommitRequest.TablePart(shard.table(), ReadWriteSet.EMPTY)),
+                        List.of(),
+                        HybridTime.ZERO,
+                        false,
+                        CommitProtocol.TWO_PHASE,
+                        Optional.empty(),
+                        Optional.of(OWN)),
                 new AdminOperation.CreateTable("new", TablePolicy.DEFAULT),
                 new AdminOperation.DropTable("events"),
                 new ReadStatistics(Optional.empty(), false, NodeId.NONE),

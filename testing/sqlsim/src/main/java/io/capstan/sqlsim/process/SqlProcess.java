@@ -231,4 +231,9 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     public void sleep(long millis) {
         runtime.sleep(Duration.ofMillis(millis));
     }
+
+    @Override
+    public int minRowsToClear() {
+        return place % 2 == 0 ? 1 : Environment.super.minRowsToClear();
+    }
 }

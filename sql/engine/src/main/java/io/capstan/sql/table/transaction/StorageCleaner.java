@@ -2,8 +2,11 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.schema.SqlCatalog;
@@ -15,6 +18,7 @@ import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.PinnedKeyspace;
 import java.util.List;
@@ -39,10 +43,19 @@ public final class StorageCleaner {
     /// grow faster than it is removed.
     private static final int MAX_RECORDS_FOR_PAUSES = 32;
 
+    /// Fewer rows are deleted one by one: clearing a range empties its shard's caches.
+    public static final int MIN_ROWS_TO_CLEAR = 1_000;
+
     private final Database database;
+    private final int minRowsToClear;
 
     public StorageCleaner(Database database) {
+        this(database, MIN_ROWS_TO_CLEAR);
+    }
+
+    public StorageCleaner(Database database, int minRowsToClear) {
         this.database = database;
+        this.minRowsToClear = minRowsToClear;
     }
 
     /// The garbage records, and the catalog and the epoch at the same moment.
@@ -213,10 +226,28 @@ public final class StorageCleaner {
             List<KvPage.Entry> page = rows.nextPage();
             if (page.isEmpty()) return;
             if (quorum) page.forEach(row -> pinned.orElseThrow().delete(row.key()));
-            else if (!deleteIfHeld(claim, keyspace, page)) return;
+            else if (!clears(claim, page) && !deleteIfHeld(claim, keyspace, page)) return;
             database.waitLimit()
                     .batchEnded(mayPause ? database.unixMicros() - startMicros : 0, page.size());
         }
+    }
+
+    /// Tries to delete the page together with the storage's later rows in its shard.
+    private boolean clears(Claim claim, List<KvPage.Entry> page) {
+        KvDatabase store = database.store();
+        String keyspace = claim.keyspace();
+        if (page.size() < minRowsToClear
+                || KeyspaceNames.isDirectory(keyspace)
+                || store.policy(keyspace).partitioning() != Partitioning.RANGE) return false;
+        store.shards()
+                .clear(
+                        keyspace,
+                        new KeyRange(
+                                page.getFirst().key(),
+                                StorageKeys.prefix(claim.storageId()).prefixEnd()),
+                        new KvShards.Guard(
+                                database.keyspace(), StorageKeys.CLEANER_EPOCH, claim.epoch()));
+        return store.get(keyspace, page.getLast().key(), Consistency.LINEARIZABLE) == null;
     }
 
     /// For deletes that no transaction can guard. The claim holds after the keyspace is pinned, so
