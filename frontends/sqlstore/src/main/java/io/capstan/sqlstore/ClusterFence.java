@@ -1,5 +1,6 @@
 package io.capstan.sqlstore;
 
+import java.time.Duration;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -89,7 +90,10 @@ final class ClusterFence implements KvConversions.Fence {
         return keyspaces.call(() -> unconfirmed().or(this::changeOfTable));
     }
 
-    private Optional<String> unconfirmed() {
+    @Override
+public void pause(long millis) { client.runtime().sleep(Duration.ofMillis(millis)); }
+
+private Optional<String> unconfirmed() {
         SortedMap<Bytes, Bytes> confirmed =
                 client.catalog(ReadOptions.DEFAULT).rows(CatalogKeys.CONFIRMED);
         List<String> missing =

@@ -89,4 +89,12 @@ record ClusterDirectory(NodeSessions local, PeerSessions peers, Caller caller, S
                 warnings);
         return result.get();
     }
+
+@Override
+public void refreshOthers(String database, WaitLimit limit, Consumer<String> problems) {
+ peers.askAll(SessionPages.REFRESH, database, Boolean::valueOf, (node, isDone) -> {
+   if (!isDone) problems.accept("node " + node + " cannot read the catalog");
+   return false;
+ }, limit, problems);
+}
 }

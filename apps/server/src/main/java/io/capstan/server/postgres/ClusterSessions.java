@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import io.capstan.sql.session.NodeRefresh;
 import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
@@ -65,6 +66,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private final BatchReplay batches;
     private final NodeLoop loop;
     private final List<SqlJob> jobs;
+private volatile boolean isClosed;
 
     public ClusterSessions(
             LocalNode node,
@@ -113,7 +115,10 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         store =
                 new ClusterStore(
                         client, keyspaces, copies, this::requestJobs, limits.maxSnapshotAge());
-        // The node may have stopped between a DROP and its cleanup.
+        NodeRefresh refresh = engine.newRefresh(quiet);
+local.refreshWith(refresh::follow);
+Thread.ofVirtual().name("sql-refresh").start(() -> keepRefreshing(refresh));
+// The node may have stopped between a DROP and its cleanup.
         requestJobs();
         if (security.isPresent()) {
             var settings = new RoleSettingsCleanup(engine, store, security.get().roles()::current);
@@ -122,7 +127,15 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         }
     }
 
-    private SqlJob onThread(BackgroundJob job, Predicate<WaitLimit> work) {
+    private void keepRefreshing(NodeRefresh refresh) {
+ while (true) {
+  client.runtime().sleep(NodeRefresh.INTERVAL);
+  if (isClosed) return;
+  refresh.runRound();
+ }
+}
+
+private SqlJob onThread(BackgroundJob job, Predicate<WaitLimit> work) {
         return new SqlJob(
                 loop,
                 job,
@@ -180,7 +193,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
 
     @Override
     public void close() {
-        loop.close();
+        isClosed = true;
+loop.close();
         jobs.forEach(SqlJob::stop);
         copies.stop();
         batches.stop();

@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import java.util.function.Predicate;
 import io.capstan.core.id.NodeId;
 import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.AuditLog;
@@ -38,7 +39,9 @@ public final class NodeSessions {
     private final NodeStatements statements = new NodeStatements();
 
     /// `self` is not asked before the first connection.
-    public NodeSessions(String name, Supplier<NodeId> self, Optional<AuditLog> audit) {
+    private volatile Predicate<String> refresh = _ -> false;
+
+public NodeSessions(String name, Supplier<NodeId> self, Optional<AuditLog> audit) {
         this.name = name;
         this.self = self;
         this.audit = audit;
@@ -115,4 +118,9 @@ public final class NodeSessions {
         AuditLog.Event event = done ? AuditLog.Event.CHANGE : AuditLog.Event.REQUEST_REFUSED;
         audit.ifPresent(log -> log.record(event, sender, detail));
     }
+
+void refreshWith(Predicate<String> ofDatabase) { refresh = ofDatabase; }
+
+/// Returns whether the node now knows the database's latest changes.
+boolean refresh(String database) { return refresh.test(database); }
 }

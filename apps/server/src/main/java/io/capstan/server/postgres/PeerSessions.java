@@ -27,6 +27,7 @@ public record PeerSessions(Supplier<CompletableFuture<NodeStatus>> status, PeerH
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final long CHECK_MILLIS = 50;
+private static final String BUSY = "this node is too busy to ask the others";
 
     /// Without a value, `problem` completes the sentence "node n2 ...".
     private record Answer<T>(String node, @Nullable T value, String problem) {}
@@ -40,7 +41,12 @@ public record PeerSessions(Supplier<CompletableFuture<NodeStatus>> status, PeerH
             BiPredicate<String, T> settles,
             WaitLimit limit,
             Consumer<String> warnings) {
-        List<PeerStatus> peers = peers(limit, warnings);
+askAll(path, body, decode, settles, limit, problem -> warnings.accept(problem + (problem.equals(BUSY) ? "; their" : "; its") + " sessions are left out"));
+}
+
+/// The same, but the warnings do not say what follows from a missing answer.
+<T> void askAll(String path, String body, Function<String, T> decode, BiPredicate<String, T> settles, WaitLimit limit, Consumer<String> warnings) {
+List<PeerStatus> peers = peers(limit, warnings);
         BlockingQueue<Answer<T>> answers = new LinkedBlockingQueue<>();
         for (PeerStatus peer : peers) {
             var _ = ask(peer, path, body, decode).thenAccept(answers::add);
@@ -54,7 +60,7 @@ public record PeerSessions(Supplier<CompletableFuture<NodeStatus>> status, PeerH
         }
         problems.stream()
                 .sorted()
-                .forEach(problem -> warnings.accept(problem + "; its sessions are left out"));
+                .forEach(warnings);
     }
 
     private List<PeerStatus> peers(WaitLimit limit, Consumer<String> warnings) {
@@ -64,7 +70,7 @@ public record PeerSessions(Supplier<CompletableFuture<NodeStatus>> status, PeerH
         var _ = own.handle((now, failure) -> found.add(failure == null ? now.peers() : List.of()));
         List<PeerStatus> peers = take(found, limit);
         if (own.isCompletedExceptionally())
-            warnings.accept("this node is too busy to ask the others; their sessions are left out");
+            warnings.accept(BUSY);
         return peers;
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import java.util.function.Supplier;
 import io.capstan.sql.api.SqlChanges;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.memory.SqlMemory;
@@ -47,6 +48,9 @@ final class SystemEnvironment implements Environment {
     }
 
     @Override
+public synchronized <T> T exclusively(Supplier<T> work) { return work.get(); }
+
+@Override
     public long randomLong() {
         return random.nextLong();
     }

@@ -66,7 +66,10 @@ public final class StorageKeys {
         return internal('m').concat(prefix(number));
     }
 
-    public static Bytes sequenceCounter(int counterId) {
+    /// Guards the commit of a conversion from this keyspace; see `TableSwitch`.
+public static Bytes conversion(String keyspace) { return internal('b').concat(Bytes.utf8(KeyspaceNames.suffix(keyspace))); }
+
+public static Bytes sequenceCounter(int counterId) {
         return SEQUENCE_COUNTERS.concat(prefix(counterId));
     }
 

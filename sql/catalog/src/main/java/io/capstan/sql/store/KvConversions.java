@@ -35,6 +35,9 @@ public interface KvConversions {
 
         /// What keeps the last step from holding everywhere, in words that follow "waiting for".
         Optional<String> obstacle();
+
+/// Sleeps before the next question.
+void pause(long millis);
     }
 
     boolean canFollow(String keyspace);

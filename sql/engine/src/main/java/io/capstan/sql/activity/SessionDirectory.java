@@ -31,4 +31,8 @@ public interface SessionDirectory {
     List<SessionReport> sessions(boolean withLocks, WaitLimit limit, Consumer<String> warnings);
 
     Signal.Result send(Signal signal, WaitLimit limit, Consumer<String> warnings);
+
+/// Makes the other nodes load the database's catalog and renew their values of its sequences.
+/// `problems` gets sentences such as "node n2 does not answer".
+default void refreshOthers(String database, WaitLimit limit, Consumer<String> problems) {}
 }

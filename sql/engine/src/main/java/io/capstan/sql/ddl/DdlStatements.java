@@ -53,14 +53,11 @@ public final class DdlStatements {
     public static String run(
             Ddl statement, WriteContext context, SessionAccess access, Consumer<Notice> notices) {
         SqlTransaction transaction = context.transaction();
-        boolean admitsOthers =
-                admitsOthers(statement)
-                        && isTransactional(statement, transaction.database().store().protocols());
+        
         return transaction
                 .schema()
                 .runSchemaStatement(
-                        admitsOthers,
-                        () ->
+                        admitsOthers(statement), () ->
                                 new TemporaryEdits(statement, context, access, notices)
                                         .run(edit ->
                                                 transaction

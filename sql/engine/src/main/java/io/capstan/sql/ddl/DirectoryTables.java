@@ -58,7 +58,19 @@ record DirectoryTables(SchemaEdit edit) {
                 && PartitionedKeys.formatOf(keyspace, storage.id()).equals(partitions.format());
     }
 
-    private void relocate(TablePartitions partitions, boolean isNew) {
+    /// For an existing table that is converted, and has these options afterwards.
+TableStorage createStorage(TableDefinition table) {
+ var partitions = new TablePartitions(table);
+ requireSupportedType(partitions);
+ return createStorage(partitions, true);
+}
+
+private void relocate(TablePartitions partitions, boolean isNew) {
+ TableDefinition moved = partitions.table().withStorage(createStorage(partitions, isNew));
+ edit.put(isNew ? edit.withNewStorage(moved) : moved);
+}
+
+private TableStorage createStorage(TablePartitions partitions, boolean isNew) {
         TableDefinition table = partitions.table();
         TableStorage storage = table.storage();
         String from = storage.keyspace().name();
@@ -83,11 +95,6 @@ record DirectoryTables(SchemaEdit edit) {
                                 policy,
                                 placement,
                                 Optional.of(PartitionedKeys.layout(partitions.format())));
-        TableDefinition moved =
-                table.withStorage(
-                        new TableStorage(keyspace, storage.id(), storage.options())
-                                .withPlacement(placement));
-        edit.put(isNew ? edit.withNewStorage(moved) : moved);
         String shown = card.replace(keyspace.name(), table.name()).stripTrailing();
         if (isNew) edit.notice(Notice.of(DirectoryOptions.cardOf(shown, 0)));
         edit.notice(
@@ -104,6 +111,7 @@ record DirectoryTables(SchemaEdit edit) {
                                         "table \""
                                                 + table.name()
                                                 + "\" has no partitions until it has a primary key")));
+return new TableStorage(keyspace, storage.id(), storage.options()).withPlacement(placement);
     }
 
     /// The rows would silently leave the places that their partitions were given.

@@ -68,7 +68,7 @@ record DumpedPolicies(SchemaEdit edit) {
                 && edit.catalog().children(table.oid()).isEmpty();
     }
 
-    private static List<Option> parse(List<String> texts) {
+    static List<Option> parse(List<String> texts) {
         return texts.stream()
                 .map(text -> text.split("=", 2))
                 .map(parts -> new Option(parts[0], parts[1], List.of(), SqlException.NO_POSITION))

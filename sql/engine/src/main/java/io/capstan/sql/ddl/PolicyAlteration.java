@@ -29,10 +29,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// ALTER TABLE SET (...) of a policy or placement, and RESET of a placement. A table with a
-/// keyspace of its own changes that keyspace online. Any other shares its keyspace, so its rows
-/// move.
+/// keyspace of its own changes that keyspace online. If it shares its keyspace, or needs another kind, it gets a
+/// [TableConversion].
 record PolicyAlteration(SchemaEdit edit) {
-    private static final String UNSET = "none";
+    static final String UNSET = "none";
     private static final String PARTITIONING = "partitioning";
 
     /// Whether the statement does nothing but set or reset options, and one of them is for this
@@ -58,7 +58,12 @@ record PolicyAlteration(SchemaEdit edit) {
     void run(Ddl.AlterTable alter) {
         if (edit.context().names().find(alter.name()).orElse(null)
                 instanceof TableDefinition table) {
-            List<String> written = applyStorageOptions(table, alter.actions().getFirst());
+            if (table.storage().isTemporary()) throw TemporaryEdits.noPolicy();
+if (!table.storage().isKeyValueTable()) {
+ edit.requireRightToChange(table);
+ edit.change().reserve(table);
+}
+List<String> written = applyStorageOptions(table, alter.actions().getFirst());
             alter(table.storage().isKeyValueTable() ? table : edit.table(table.oid()), written);
         } else if (edit.relation(alter.name(), alter.ifExists()).isPresent()) {
             throw SchemaEdit.wrongKind(alter.name(), Ddl.ObjectKind.TABLE);
@@ -84,10 +89,32 @@ record PolicyAlteration(SchemaEdit edit) {
 
     private void alter(TableDefinition table, List<String> written) {
         TableStorage storage = table.storage();
-        if (storage.isTemporary()) throw TemporaryEdits.noPolicy();
+        
         String name = storage.keyspace().name();
-        TableOptions changes = withoutDirectory(table, TableOptions.of(written));
-        TablePolicy from = store().policy(name);
+        TableOptions given = TableOptions.of(written);
+TablePolicy from = store().policy(name);
+if (!storage.isKeyValueTable()) {
+ var target = new ConversionTarget(edit, table, presentOptions(storage, from), asMap(written));
+ if (target.isNeeded()) {
+  TableConversion.run(edit, table, target.create(() -> showCard("old " + table.name(), from, "")));
+  return;
+ }
+}
+alterWithinKind(table, written, withoutDirectory(table, given), from);
+}
+
+/// With what `capstan table alter` has changed. Fewer replicas than the default only mean that
+/// nodes are missing.
+private Map<String, String> presentOptions(TableStorage storage, TablePolicy policy) {
+ List<String> placed = storage.withPlacement(store().shards().placement(storage.keyspace().name())).options();
+ Map<String, String> options = asMap(options(placed, List.of(), policy));
+ if (!asMap(placed).containsKey("replicas") && policy.replicas() < TablePolicy.DEFAULT.replicas()) options.remove("replicas");
+ return options;
+}
+
+private void alterWithinKind(TableDefinition table, List<String> written, TableOptions changes, TablePolicy from) {
+TableStorage storage = table.storage();
+String name = storage.keyspace().name();
         PolicyCheck.Accepted accepted =
                 TableOptions.require(edit.protocols().alter(from, changes.ofPolicy()));
         TablePolicy to = accepted.policy();
@@ -102,24 +129,17 @@ record PolicyAlteration(SchemaEdit edit) {
             alterOnline(name, changes);
             accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
         } else if (!to.equals(from) || !named.isEmpty()) {
-            edit.requireNoDeferredChecks(table, "ALTER TABLE");
+            new ConversionObstacles(edit, table, storage).requireNone();
             keyspace =
                     placement.isNone()
                             ? sharedKeyspace(to).orElseGet(() -> createKeyspace(to, placement))
                             : createKeyspace(to, placement);
         }
         if (!storage.isKeyValueTable()) {
-            var altered =
-                    new TableStorage(
-                            keyspace, storage.id(), options(storage.options(), written, to));
-            edit.put(
-                    table.withStorage(
-                            altered.withPlacement(
-                                    KeyspaceNames.isShared(keyspace.name())
-                                            ? Placement.NONE
-                                            : placement)));
-            new StorageUpdate(edit).run();
-        }
+TableStorage altered = new TableStorage(keyspace, storage.id(), options(storage.options(), written, to)).withPlacement(KeyspaceNames.isShared(keyspace.name()) ? Placement.NONE : placement);
+if (keyspace.equals(storage.keyspace())) edit.put(table.withStorage(altered));
+else TableConversion.run(edit, table, altered);
+}
         if (!to.equals(from)) {
             showCard("old " + table.name(), from, "");
             showCard("new " + table.name(), to, placement.isNone() ? "" : placementLines(keyspace));
@@ -128,17 +148,10 @@ record PolicyAlteration(SchemaEdit edit) {
         }
     }
 
-    /// [DirectoryTables] carries that option out, by a rewrite.
-    private static TableOptions withoutDirectory(TableDefinition table, TableOptions changes) {
-        TableStorage storage = table.storage();
-        boolean wanted = DirectoryOptions.namesDirectory(changes.ofPolicy());
-        boolean isRangeTable =
-                storage.keyspace().ordered()
-                        && storage.keyspace().transactional()
-                        && !storage.isKeyValueTable();
-        if (wanted
-                ? !isRangeTable
-                : storage.isDirectory() && changes.ofPolicy().containsKey(PARTITIONING))
+/// The policy of a directory table is that of a range table.
+private static TableOptions withoutDirectory(TableDefinition table, TableOptions changes) {
+boolean wanted = DirectoryOptions.namesDirectory(changes.ofPolicy());
+if (wanted && table.storage().isKeyValueTable())
             throw SqlException.unsupported(
                             "this change of the partitioning of \"" + table.name() + "\"")
                     .withHint("Create a new table, and copy the rows.");
@@ -195,10 +208,8 @@ record PolicyAlteration(SchemaEdit edit) {
     /// that `capstan table alter` has changed. A default may follow another option only when the
     /// table is created, so those that the change would move are named too.
     private List<String> options(List<String> before, List<String> written, TablePolicy policy) {
-        Map<String, String> options = new LinkedHashMap<>();
-        Stream.concat(before.stream(), written.stream())
-                .map(option -> option.split("=", 2))
-                .forEach(parts -> options.put(parts[0], parts[1]));
+Map<String, String> options = asMap(before);
+options.putAll(asMap(written));
         nameDifferences(options, before, policy);
         nameDifferences(options, asText(options), policy);
         return asText(options);
@@ -218,7 +229,13 @@ record PolicyAlteration(SchemaEdit edit) {
         }
     }
 
-    private static List<String> asText(Map<String, String> options) {
+    private static Map<String, String> asMap(List<String> texts) {
+ Map<String, String> options = new LinkedHashMap<>();
+ texts.stream().map(option -> option.split("=", 2)).forEach(parts -> options.put(parts[0], parts[1]));
+ return options;
+}
+
+static List<String> asText(Map<String, String> options) {
         return options.entrySet().stream().map(Map.Entry::toString).toList();
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.SessionRoles;
@@ -33,11 +34,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The SQL engine of one node. Its sessions share only the cached catalogs, and many threads may
+/// The SQL engine of one node. Its sessions share only caches and the values of sequences, and many threads may
 /// call it at once.
 public final class Engine {
     private final Environment environment;
     private final long startMicros;
+private final SequenceBlocks blocks;
     private final CatalogCache catalogs = new CatalogCache();
     private final StoredRoles storedRoles = new StoredRoles();
     private final StatisticsCache statistics = new StatisticsCache();
@@ -45,6 +47,7 @@ public final class Engine {
 
     public Engine(Environment environment) {
         this.environment = environment;
+this.blocks = new SequenceBlocks(environment::exclusively, environment::randomLong);
         this.startMicros = environment.unixMicros();
     }
 
@@ -84,8 +87,7 @@ public final class Engine {
                         deadline,
                         roles,
                         activity,
-                        directory,
-                        startMicros);
+                        directory, blocks, startMicros);
         var defaults = new ConnectionDefaults(context);
         StoreErrors.run(() -> defaults.load(keyspaces));
         StoreErrors.run(() -> new RoleCommands(context).requireFreeConnection());
@@ -140,7 +142,11 @@ public final class Engine {
         return analyzer.run(databases(store, limit));
     }
 
-    private List<Database> databases(KvDatabase store, WaitLimit limit) {
+    public NodeRefresh newRefresh(KvDatabase store) {
+ return new NodeRefresh(store, blocks, name -> new Database(store, name, catalogs, new Database.LockTimeout(NodeRefresh.INTERVAL.toMillis()), environment::unixMicros));
+}
+
+private List<Database> databases(KvDatabase store, WaitLimit limit) {
         return KeyspaceNames.databases(store.keyspacesAtHand()).stream()
                 .map(name -> new Database(store, name, catalogs, limit, environment::unixMicros))
                 .toList();

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
@@ -99,7 +100,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
             SessionRoles roles,
             SessionActivity activity,
             SessionDirectory directory,
-            long nodeStartMicros) {
+            SequenceBlocks blocks, long nodeStartMicros) {
         this.nodeStartMicros = nodeStartMicros;
         this.activity = activity;
         this.directory = directory;
@@ -121,7 +122,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
                         new SessionNotifications(
                                 database, environment, deadline.client(), sessionBits),
                         new PendingRoles(roles, this));
-        this.sequences = new Sequences(database);
+        this.sequences = new Sequences(database, blocks);
         this.accounting = new MemoryAccounting(environment.memory(), state);
         database.temporary()
                 .chargeTo(

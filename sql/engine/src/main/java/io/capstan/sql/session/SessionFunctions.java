@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.table.transaction.LocalSequences;
 import io.capstan.sql.builtin.BuiltIns;
 import io.capstan.sql.builtin.CitextFunctions;
 import io.capstan.sql.error.SqlErrors;
@@ -128,9 +129,10 @@ final class SessionFunctions {
 
     private static long setValue(Arguments call, boolean called) {
         if (!SchemaDefinition.isTemporary(call.int8(0))) context(call).requireReadWrite("setval()");
-        context(call)
-                .sequences()
-                .set(sequence(call, "w"), new SequenceCounter(call.int8(1), called));
+        SessionContext context = context(call);
+SequenceDefinition sequence = sequence(call, "w");
+context.sequences().set(sequence, new SequenceCounter(call.int8(1), called));
+if (context.sequences().isLocal(sequence)) NodeRefresh.announce(context, LocalSequences.Change.VOIDS_VALUES);
         return call.int8(1);
     }
 

@@ -111,7 +111,8 @@ final class StatementRunner {
                 var _ = run(Mode.ONE_OF_SEVERAL, this::runDeferredChecks);
             }
             state.commit();
-        } catch (RuntimeException failure) {
+NodeRefresh.announce(context, context.database().takeChange());
+} catch (RuntimeException failure) {
             state.rollback();
             throw failure;
         }
@@ -121,6 +122,7 @@ final class StatementRunner {
     void commitWithinStatement() {
         if (!state.deferredChecks().isEmpty()) runDeferredChecks();
         state.commit();
+NodeRefresh.announce(context, context.database().takeChange());
     }
 
     private StatementResult runDeferredChecks() {

@@ -126,7 +126,9 @@ public final class TestDatabase {
                 });
     }
 
-    public SqlSession session() {
+    public void refreshNode() { engine.newRefresh(store).runRound(); }
+
+public SqlSession session() {
         return session;
     }
 

@@ -83,6 +83,9 @@ public final class MemoryConversions implements KvConversions {
             public Optional<String> obstacle() {
                 return Optional.empty();
             }
+
+@Override
+public void pause(long millis) {}
         };
     }
 

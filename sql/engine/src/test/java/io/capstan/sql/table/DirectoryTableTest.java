@@ -102,7 +102,7 @@ class DirectoryTableTest {
         db.execute("alter table t set (partitioning = 'directory')");
         assertThat(partitionsOfKeys(PartitionFormat.SQL_UUID)).containsExactly(id);
         assertThat(db.store().shards().placement(keyspace())).hasToString("placement=region=eu");
-        assertThat(db.outcome("alter table t set (partitioning = 'range')")).isEqualTo("0A000");
+        assertThat(db.outcome("alter table t set (partitioning = 'range')")).isEqualTo("ALTER TABLE");
     }
 
     @Test
@@ -147,7 +147,7 @@ class DirectoryTableTest {
                 .hasMessageContaining("numeric");
         assertThat(db.outcome(TABLE + " with (partitioning = 'directory', shards = 2)"))
                 .isEqualTo("22023");
-        db.execute(TABLE + " with (shards = 2)");
+        db.execute("create table t (id numeric primary key) with (shards = 2)");
         assertThat(db.outcome("alter table t set (partitioning = 'directory')")).isEqualTo("0A000");
     }
 

@@ -78,7 +78,7 @@ class TablePolicyTest {
         db.store().createKeyspace("kv", Map.of("partitioning", "range"));
         db.execute("alter table kv set (commit_wait)");
         assertThat(db.store().policy("kv").commitWait()).isTrue();
-        assertThat(db.outcome("alter table q set (shards = 2)")).isEqualTo("22023");
+        assertThat(db.outcome("alter table kv set (shards = 2)")).isEqualTo("22023");
         assertThat(db.outcome("begin; alter table q set (replicas = 1)")).isEqualTo("25001");
     }
 

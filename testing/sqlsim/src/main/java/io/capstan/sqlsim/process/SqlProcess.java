@@ -1,5 +1,6 @@
 package io.capstan.sqlsim.process;
 
+import io.capstan.sql.session.NodeRefresh;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.NodeLink;
@@ -62,6 +63,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private Optional<SqlSagas> sagas = Optional.empty();
     private int sessions;
     private boolean ended;
+private boolean isRefreshing;
 
     /// `onFailure` gets what a thread throws. All processes of a cluster agree on `copiesVersions`,
     /// which only matters if its databases split.
@@ -164,7 +166,17 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         runtime.pause(nanos);
     }
 
-    /// One run of the background cleaner.
+    /// Starts what keeps a real node ready to be cut off, unless it runs already.
+public void keepRefreshing() {
+ if (isRefreshing) return;
+ isRefreshing = true;
+ NodeRefresh refresh = engine.newRefresh(store);
+ startThread(COPIER_STALL_CHANCE, () -> {
+   while (isAlive()) { refresh.runRound(); runtime.sleep(NodeRefresh.INTERVAL); }
+ }, () -> {});
+}
+
+/// One run of the background cleaner.
     public void removeUnusedStorage(WaitLimit limit) {
         engine.removeUnusedStorage(store, limit);
     }

@@ -60,6 +60,7 @@ public final class Database {
     private final TemporaryObjects temporary = new TemporaryObjects();
     final ReadableKeyspaces readable;
     private long publishedVersion = -1;
+private LocalSequences.Change unannounced = LocalSequences.Change.NONE;
     private boolean allowsParallelChanges;
     private int nextId;
     private int reservedUntil;
@@ -152,7 +153,20 @@ public final class Database {
         return publishedVersion;
     }
 
-    void endSchemaChange(SqlCatalog published) {
+    /// What the session's schema change since the last call means for other nodes.
+public LocalSequences.Change takeChange() {
+ LocalSequences.Change taken = unannounced;
+ unannounced = LocalSequences.Change.NONE;
+ return taken;
+}
+
+/// Caches a newer catalog if a read at this level finds one.
+public void refreshCatalog(Consistency level) {
+ if (StoredCatalog.version(store.get(keyspace, StorageKeys.CATALOG_VERSION, level)) > cachedCatalog().version()) { var _ = computeSeparately(this::readCatalog); }
+}
+
+void endSchemaChange(SqlCatalog base, SqlCatalog published) {
+unannounced = LocalSequences.between(base, published);
         publishedVersion = published.version();
         cache.offer(name, published);
     }
@@ -298,7 +312,7 @@ public final class Database {
     }
 
     /// Ignores cancellation, so that a cancelled statement can still clean up.
-    private record LockTimeout(long lockTimeoutMillis) implements WaitLimit {
+    public record LockTimeout(long lockTimeoutMillis) implements WaitLimit {
         @Override
         public void check() {}
     }

@@ -1,5 +1,7 @@
 package io.capstan.sql.table.transaction;
 
+import java.util.ArrayList;
+import java.util.function.Consumer;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.PartitionFormat;
 import io.capstan.core.transaction.Isolation;
@@ -47,7 +49,8 @@ public final class SchemaChange {
     /// Storage that is newer than every savepoint, and has no writes in the transaction's buffer.
     private final Set<Integer> loadable = new TreeSet<>();
 
-    private int unpublishedId = -1;
+    private final List<Consumer<SqlCatalog>> afterCommit = new ArrayList<>();
+private int unpublishedId = -1;
 
     SchemaChange(
             Database database,
@@ -123,7 +126,26 @@ public final class SchemaChange {
         transaction.beginStatement();
     }
 
-    /// Lets the open writers of the table commit although its indexes change. The transaction must
+    /// Keeps other schema changes away from the table, but not its writers.
+public void reserve(TableDefinition table) {
+ lock(table, TableLockMode.SHARE_UPDATE_EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE);
+}
+
+void lock(TableDefinition table, TableLockMode mode, TableLocks.Wait wait) {
+ if (base.entry(table.oid()).isEmpty()) return;
+ locks.lock(base.table(table.oid()), mode, wait);
+ afterTableLock.run();
+}
+
+/// Shows the cleaner that a load has got further.
+public void keepAlive(long loadedBytes) { heartbeat.loaded(loadedBytes); }
+
+/// The action gets the new catalog, and must not throw.
+void afterCommit(Consumer<SqlCatalog> action) { afterCommit.add(action); }
+
+void committed(SqlCatalog published) { afterCommit.forEach(action -> action.accept(published)); }
+
+/// Lets the open writers of the table commit although its indexes change. The transaction must
     /// change nothing else of it.
     public void keepWriters(TableDefinition table) {
         locks.lock(
@@ -182,7 +204,7 @@ public final class SchemaChange {
         }
     }
 
-    void forbidLoading(List<Integer> storageIds) {
+    public void forbidLoading(List<Integer> storageIds) {
         storageIds.forEach(loadable::remove);
     }
 

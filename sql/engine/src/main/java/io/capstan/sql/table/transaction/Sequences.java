@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every reservation waits for a commit, which the sessions of a node share. A statement that needs
 /// many values therefore reserves growing blocks, and returns the unused rest at its end unless
-/// another session has reserved since.
+/// another session has reserved since. [LocalSequences] take their values from the node instead.
 public final class Sequences {
     private static final int GROWTH = 32;
     private static final int MAX_STATEMENT_BLOCK = 8192;
     private static final long RETURN_LOCK_TIMEOUT_MILLIS = 50;
 
     /// The `count` values from `first`.
-    private record Block(SequenceDefinition sequence, long first, long count) {
+    record Block(SequenceDefinition sequence, long first, long count) {
         long last() {
             return first + (count - 1) * sequence.options().increment();
         }
@@ -37,16 +37,31 @@ public final class Sequences {
     }
 
     private final Database database;
+private final SequenceBlocks ofNode;
     private final Map<Integer, Block> reserved = new LinkedHashMap<>();
     private final Map<Integer, Long> blockSizeInStatement = new LinkedHashMap<>();
     private final Map<Integer, Long> currentValues = new LinkedHashMap<>();
     private int lastUsedOid;
 
-    public Sequences(Database database) {
+    public Sequences(Database database, SequenceBlocks ofNode) {
+this.ofNode = ofNode;
         this.database = database;
     }
 
-    public long nextValue(SequenceDefinition sequence) {
+    /// Whether its values need no other node.
+public boolean isLocal(SequenceDefinition sequence) { return ofNode.serve(database, sequence); }
+
+public long nextValue(SequenceDefinition sequence) {
+boolean isLocal = isLocal(sequence);
+// A suspended statement would run again with other values.
+if (isLocal) database.waitLimit().requireThread();
+long value = isLocal ? ofNode.nextValue(database, sequence) : nextOfSession(sequence);
+currentValues.put(sequence.oid(), value);
+lastUsedOid = sequence.oid();
+return value;
+}
+
+private long nextOfSession(SequenceDefinition sequence) {
         Block block = reserved.get(sequence.oid());
         if (block == null || block.count() == 0 || !block.sequence().equals(sequence)) {
             long size =
@@ -57,8 +72,7 @@ public final class Sequences {
             block = reserve(sequence, Math.max(size, sequence.options().cache()));
         }
         reserved.put(sequence.oid(), block.rest());
-        currentValues.put(sequence.oid(), block.first());
-        lastUsedOid = sequence.oid();
+        
         return block.first();
     }
 
@@ -99,7 +113,8 @@ public final class Sequences {
         if (SchemaDefinition.isTemporary(sequence.oid()))
             database.temporary().setCounter(sequence, counter);
         else database.runSeparately(separate -> write(separate, sequence, counter));
-        if (counter.called()) currentValues.put(sequence.oid(), counter.lastValue());
+        ofNode.discard(database, sequence);
+if (counter.called()) currentValues.put(sequence.oid(), counter.lastValue());
     }
 
     public SequenceCounter read(SequenceDefinition sequence) {
@@ -145,7 +160,9 @@ public final class Sequences {
         blockSizeInStatement.clear();
     }
 
-    /// `DISCARD SEQUENCES`.
+    public void refillNode() { ofNode.refill(database); }
+
+/// `DISCARD SEQUENCES`.
     public void forget() {
         reserved.clear();
         currentValues.clear();
@@ -166,14 +183,14 @@ public final class Sequences {
         return blockAfter(sequence, SequenceCounter.decode(sequence, before), wanted);
     }
 
-    private static SequenceCounter advance(
+    static SequenceCounter advance(
             SequenceDefinition sequence, SequenceCounter counter, long wanted) {
         return counter.isExhausted(sequence.options())
                 ? counter
                 : new SequenceCounter(blockAfter(sequence, counter, wanted).last(), true);
     }
 
-    private static Block blockAfter(
+    static Block blockAfter(
             SequenceDefinition sequence, SequenceCounter counter, long wanted) {
         long first = counter.nextValue(sequence);
         return new Block(
@@ -203,7 +220,7 @@ public final class Sequences {
         transaction.put(database.keyspace(), key(sequence), counter.encode());
     }
 
-    private static Bytes key(SequenceDefinition sequence) {
+    static Bytes key(SequenceDefinition sequence) {
         return StorageKeys.sequenceCounter(sequence.counterId());
     }
 }

@@ -80,7 +80,12 @@ public final class TransactionCatalog {
         committed = database.readCatalog(store);
     }
 
-    boolean hasUsed(TableDefinition table) {
+    /// Whether the table and its rows are what other sessions see.
+public boolean isUntouched(TableDefinition table) {
+ return !hasUsed(table) && committed.entry(table.oid()).equals(Optional.of(table));
+}
+
+boolean hasUsed(TableDefinition table) {
         return usedTableOids.contains(table.oid());
     }
 
@@ -310,7 +315,8 @@ public final class TransactionCatalog {
         catalogLock.recordCommit(committed, published);
         store.commit();
         tableLocks.ended(store);
-        database.endSchemaChange(published);
+        database.endSchemaChange(committed, published);
         database.temporary().commit(published);
+change.committed(published);
     }
 }

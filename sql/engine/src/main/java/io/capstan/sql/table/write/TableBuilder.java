@@ -70,7 +70,7 @@ public final class TableBuilder {
     }
 
     /// For the progress of a scan; 0 if the table has no statistics.
-    static long estimatedRows(WriteContext context, TableDefinition table) {
+    public static long estimatedRows(WriteContext context, TableDefinition table) {
         TableStatistics known = context.statistics().of(table);
         return known.analyzedMicros() == 0 ? 0 : known.rows();
     }

@@ -1,0 +1,79 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.core.policy.CopyRules;
+import io.capstan.core.policy.DirectoryOptions;
+import io.capstan.core.format.Feature;
+import io.capstan.sql.store.Keyspace;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.ProtocolRules;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.sql.schema.TableStorage;
+import java.util.TreeMap;
+
+/// The storage of a table after a change that its present keyspace cannot carry out.
+///
+/// @param present the options that describe the table now, with its placement
+/// @param changes those that the statement names
+record ConversionTarget(SchemaEdit edit, TableDefinition table, Map<String, String> present, Map<String, String> changes) {
+    private static final String REPLICATION = "replication";
+    private static final String PARTITIONING = "partitioning";
+    private static final String SHARDS = "shards";
+
+    /// They go, in this order, while the new policy is impossible with them.
+    private static final List<String> DISPENSABLE = List.of("consistency", "commit_wait", PARTITIONING);
+
+    boolean isNeeded() {
+        Map<String, String> ofPolicy = new TreeMap<>(parse(changes).ofPolicy());
+        boolean namesDirectory = DirectoryOptions.namesDirectory(ofPolicy);
+        if (ofPolicy.containsKey(PARTITIONING) && namesDirectory != table.storage().isDirectory()) return true;
+        if (namesDirectory) ofPolicy.remove(PARTITIONING);
+        return new CopyRules(edit.protocols(), table.name(), policy(present)).needsCopy(ofPolicy);
+    }
+
+    /// Checks everything before it creates a keyspace.
+    TableStorage create(Runnable onceAccepted) {
+        Map<String, String> options = options();
+        var draft = new TableStorage(Keyspace.of("", policy(options)), table.storage().id(), PolicyAlteration.asText(options));
+        var obstacles = new ConversionObstacles(edit, table, draft);
+        obstacles.requireNone();
+        if (!draft.keyspace().transactional() || !table.storage().keyspace().transactional())
+            edit.database().store().require(Feature.TABLE_FENCES, "converting a table from or to a policy without transactions");
+        onceAccepted.run();
+        obstacles.warnOfLosses();
+        return draft.isDirectory() ? new DirectoryTables(edit).createStorage(table.withStorage(draft))
+            : new TablePlacement(edit).place(edit.newId(), table.name(), DumpedPolicies.parse(draft.options()));
+    }
+
+    /// Options that the statement does not name stay, if the new policy can have them.
+    private Map<String, String> options() {
+        Map<String, String> options = new LinkedHashMap<>(present);
+        if (changes.containsKey(REPLICATION)) options.keySet().removeIf(this::isOfOtherProtocol);
+        if (changes.containsKey(PARTITIONING)) options.remove(SHARDS);
+        if (changes.containsKey(SHARDS)) options.remove(PARTITIONING);
+        options.putAll(changes);
+        options.values().removeIf(PolicyAlteration.UNSET::equals);
+        Map<String, String> fewer = new LinkedHashMap<>(options);
+        for (String name : DISPENSABLE)
+            if (!isPossible(fewer) && !changes.containsKey(name)) fewer.remove(name);
+        return isPossible(fewer) ? fewer : options;
+    }
+
+    private boolean isOfOtherProtocol(String option) {
+        List<ProtocolRules> owners = edit.protocols().withOption(option);
+        String protocol = changes.getOrDefault(REPLICATION, "").strip().toLowerCase(Locale.ROOT);
+        return !owners.isEmpty() && edit.protocols().named(protocol).filter(owners::contains).isEmpty();
+    }
+
+    private boolean isPossible(Map<String, String> options) {
+        return DirectoryOptions.parse(parse(options).ofNewPolicy(edit.protocols()), edit.protocols()) instanceof PolicyCheck.Accepted;
+    }
+
+    private TablePolicy policy(Map<String, String> options) { return parse(options).newPolicy(edit.protocols()).policy(); }
+
+    private static TableOptions parse(Map<String, String> options) { return TableOptions.of(PolicyAlteration.asText(options)); }
+}

@@ -1,0 +1,165 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.table.write.CommandProgress;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.sql.store.KvConversions;
+import io.capstan.sql.store.KvCursor;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvScan;
+import java.util.List;
+import io.capstan.sql.error.Notice;
+import java.util.Optional;
+import io.capstan.sql.table.write.RowCopier;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.table.write.TableBuilder;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.table.transaction.TableSwitch;
+import io.capstan.sql.store.KvConversions.Change;
+
+/// Moves the rows of a table to another keyspace while its writers go on. It copies them from a
+/// feed, catches up in rounds, and stops the writers only for the last one.
+///
+/// All of that is one schema change. If it fails or its node dies, the table stays as it was, and
+/// the copy is garbage. `docs/internals/conversions.md` has the reasoning.
+final class TableConversion {
+    /// Writers stop after a round that was this short, or no shorter than the one before.
+    private static final long SHORT_ROUND_MICROS = 250_000;
+
+    private static final long NOTICE_INTERVAL_MICROS = 10_000_000;
+
+    private final SchemaEdit edit;
+    private final TableDefinition source;
+    private final TableDefinition target;
+    private final KvDatabase store;
+    private final CommandProgress progress;
+    private final TableSwitch users;
+    private final RowCopier copier;
+    private long copiedRows;
+    private long lastNoticeMicros;
+    private String awaited = "";
+
+    private TableConversion(SchemaEdit edit, TableDefinition source, TableDefinition target) {
+        this.edit = edit;
+        this.source = source;
+        this.target = target;
+        store = edit.database().store();
+        progress = edit.context().progress();
+        users = new TableSwitch(edit.context().transaction(), edit.change(), source, this::showWait);
+        copier = new RowCopier(edit.context(), source, target);
+        lastNoticeMicros = edit.database().unixMicros();
+    }
+
+    /// Gives the table the keyspace and the options of `storage`.
+    static void run(SchemaEdit edit, TableDefinition table, TableStorage storage) {
+        edit.requireNoDeferredChecks(table, "ALTER TABLE");
+        if (!edit.context().transaction().schema().isUntouched(table)) {
+            rewrite(edit, table, storage);
+            return;
+        }
+        TableDefinition target = edit.withNewStorage(table.withStorage(storage));
+        edit.change().recordAsGarbage(target.storageIds());
+        edit.change().forbidLoading(target.storageIds());
+        var _ = edit.context().progress().show("ALTER TABLE", table.oid(), 0, new TableConversion(edit, table, target)::convert);
+    }
+
+    /// No feed has what earlier statements of the same message have done.
+    private static void rewrite(SchemaEdit edit, TableDefinition table, TableStorage storage) {
+        if (!table.storage().keyspace().transactional())
+            throw SqlErrors.of(SqlState.ACTIVE_SQL_TRANSACTION, "cannot convert table \"%s\" in a transaction that has used it", table.name())
+                .withHint("Send ALTER TABLE in a message of its own.");
+        TableDefinition moved = table.withStorage(storage);
+        edit.put(storage.isDirectory() ? edit.withNewStorage(moved) : moved);
+        new StorageUpdate(edit).run();
+    }
+
+    private long convert() {
+        try {
+            users.begin();
+            edit.asOwnerOf(source, store.conversions().canFollow(keyspace()) ? this::copyOnline : this::copyWhileWritersWait);
+            edit.put(target);
+            new DirectoryTables(edit).update(edit.catalogOfStorage());
+            edit.markStorageCurrent();
+            users.stopReaders();
+            edit.context().transaction().advanceSnapshot();
+            return copiedRows;
+        } catch (RuntimeException failure) {
+            users.cancel();
+            throw failure;
+        }
+    }
+
+    private void copyOnline() {
+        try (KvConversions.Changes changes = store.conversions().follow(keyspace(), copier.sourceKeys())) {
+            beginScan();
+            do {
+                catchUp(changes);
+                progress.beginPhase("waiting for writers before the switch", 0);
+            } while (!users.stopWriters());
+            progress.beginPhase("converting: scanning the last changes", 0);
+            changes.catchUp(this::copy, this::idle);
+        }
+    }
+
+    private void beginScan() {
+        progress.beginPhase("converting: scanning table", TableBuilder.estimatedRows(edit.context(), source));
+    }
+
+    private void catchUp(KvConversions.Changes changes) {
+        for (long beforeMicros = Long.MAX_VALUE; ; ) {
+            long startMicros = edit.database().unixMicros();
+            changes.catchUp(this::copy, this::idle);
+            long micros = edit.database().unixMicros() - startMicros;
+            if (micros < SHORT_ROUND_MICROS || micros >= beforeMicros) return;
+            beforeMicros = micros;
+            progress.beginPhase("converting: scanning changes", 0);
+        }
+    }
+
+    private void copyWhileWritersWait() {
+        edit.notice(Notice.of("table \"" + source.name() + "\" has no feed, so its writers wait while its rows are copied"));
+        while (!users.stopWriters()) edit.database().waitLimit().check();
+        beginScan();
+        KeyRange keys = copier.sourceKeys();
+        Consistency level = source.storage().keyspace().transactional() ? Consistency.LINEARIZABLE : null;
+        new KvCursor(scan -> store.scan(scan, level), new KvScan(keyspace(), keys.from(), keys.until(), KvCursor.MAX_PAGE_ROWS, null))
+            .forEachPage(page -> copy(page.stream().map(row -> new Change(row.key(), row.value(), true)).toList()));
+    }
+
+    private void copy(List<Change> changes) {
+        int rows = copier.copy(changes);
+        copiedRows += rows;
+        progress.advance(rows);
+        keepAlive(changes.stream().mapToLong(row -> row.key().length()).sum());
+        if (isNoticeDue()) notice(copiedRows + " rows copied so far");
+    }
+
+    private void idle(Optional<String> obstacle) {
+        keepAlive(0);
+        if (obstacle.isPresent() && isNoticeDue()) showWait("a shard: " + obstacle.get());
+    }
+
+    private void keepAlive(long bytes) {
+        edit.database().waitLimit().check();
+        edit.change().keepAlive(bytes);
+        users.keepAlive();
+    }
+
+    private void showWait(String what) {
+        edit.change().keepAlive(0);
+        progress.beginPhase("waiting for " + what, 0);
+        if (!what.equals(awaited)) notice("waiting for " + what);
+        awaited = what;
+    }
+
+    private boolean isNoticeDue() { return edit.database().unixMicros() - lastNoticeMicros > NOTICE_INTERVAL_MICROS; }
+
+    private void notice(String text) {
+        lastNoticeMicros = edit.database().unixMicros();
+        edit.notice(Notice.of("converting \"" + source.name() + "\": " + text));
+    }
+
+    private String keyspace() { return source.storage().keyspace().name(); }
+}

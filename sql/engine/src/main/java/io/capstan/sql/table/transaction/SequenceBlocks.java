@@ -1,0 +1,194 @@
+package io.capstan.sql.table.transaction;
+
+import java.util.ArrayDeque;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import java.util.Deque;
+import io.capstan.core.format.Feature;
+import io.capstan.sql.store.KvException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.OptionalLong;
+import io.capstan.sql.layout.SequenceCounter;
+import io.capstan.sql.schema.SequenceDefinition;
+import java.util.Set;
+import io.capstan.sql.schema.SqlCatalog;
+import java.util.function.Supplier;
+import java.util.TreeMap;
+import io.capstan.sql.table.transaction.Sequences.Block;
+
+/// The values of [LocalSequences] that this node has reserved for all its sessions. They are only
+/// in memory, so no restart repeats one.
+///
+/// A reservation leaves a random **epoch** in the counter's row, or keeps the one that is there.
+/// Every other write of the row removes it. So a node that finds another epoch knows that `setval`
+/// or a new database of the same name has made its values void.
+public final class SequenceBlocks {
+    /// A block has at most this share of the values that are left.
+    private static final long SHARES = 1024;
+
+    /// Runs short work while no other thread of the node does.
+    public interface Mutex {
+        <T> T exclusively(Supplier<T> work);
+    }
+
+    private record Counter(String database, int id, SequenceDefinition.Options options) {
+        Counter(Database database, SequenceDefinition sequence) { this(database.name(), sequence.counterId(), sequence.options()); }
+    }
+
+    /// @param checkedVersion the catalog's version when the epoch was last compared
+    /// @param lowCount with no more values than this, the node reserves the next block
+    private record Stock(long epoch, long checkedVersion, long lowCount, Deque<Block> blocks) {
+        long count() { return blocks.stream().mapToLong(Block::count).sum(); }
+    }
+
+    private final Mutex mutex;
+    private final LongSupplier random;
+    private final Map<Counter, Stock> stocks = new LinkedHashMap<>();
+    private final Map<String, LocalSequences> chosen = new TreeMap<>();
+    private volatile boolean isAllowed;
+
+    public SequenceBlocks(Mutex mutex, LongSupplier random) {
+        this.mutex = mutex;
+        this.random = random;
+    }
+
+    /// False also for a definition that is not committed.
+    boolean serve(Database database, SequenceDefinition sequence) {
+        return local(database).spans().containsKey(sequence.oid())
+            && database.cachedCatalog().entry(sequence.oid()).equals(Optional.of(sequence))
+            && isAllowed(database);
+    }
+
+    private LocalSequences local(Database database) {
+        SqlCatalog catalog = database.cachedCatalog();
+        return mutex.exclusively(() -> chosen.compute(database.name(), (_, known) -> known != null && known.catalogVersion() == catalog.version() ? known : LocalSequences.of(catalog)));
+    }
+
+    private boolean isAllowed(Database database) {
+        try {
+            if (!isAllowed) database.store().require(Feature.SEQUENCE_BLOCKS, "a block of values");
+            isAllowed = true;
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.UNSUPPORTED) throw failure;
+        }
+        return isAllowed;
+    }
+
+    long nextValue(Database database, SequenceDefinition sequence) {
+        var counter = new Counter(database, sequence);
+        if (stock(counter).filter(its -> its.checkedVersion() != database.cachedCatalog().version()).isPresent())
+            compareEpoch(database, sequence);
+        while (true) {
+            OptionalLong value = mutex.exclusively(() -> take(counter));
+            if (value.isPresent()) return value.getAsLong();
+            reserve(database, sequence);
+        }
+    }
+
+    private Optional<Stock> stock(Counter counter) { return mutex.exclusively(() -> Optional.ofNullable(stocks.get(counter))); }
+
+    private OptionalLong take(Counter counter) {
+        Stock stock = stocks.get(counter);
+        if (stock == null || stock.blocks().isEmpty()) return OptionalLong.empty();
+        Block block = stock.blocks().removeFirst();
+        if (block.count() > 1) stock.blocks().addFirst(block.rest());
+        return OptionalLong.of(block.first());
+    }
+
+    void discard(Database database, SequenceDefinition sequence) {
+        var _ = mutex.exclusively(() -> stocks.remove(new Counter(database, sequence)) != null);
+    }
+
+    /// Discards the values that are void by the cached catalog, and replaces those that run low.
+    public void refill(Database database) {
+        Set<Integer> oids = local(database).spans().keySet();
+        Map<Counter, SequenceDefinition> wanted = new LinkedHashMap<>();
+        for (SequenceDefinition sequence : database.cachedCatalog().sequences())
+            if (oids.contains(sequence.oid())) wanted.put(new Counter(database, sequence), sequence);
+        var _ = mutex.exclusively(() -> stocks.keySet().removeIf(counter -> counter.database().equals(database.name()) && !wanted.containsKey(counter)));
+        if (wanted.isEmpty() || !isAllowed(database)) return;
+        wanted.forEach((counter, sequence) -> {
+            compareEpoch(database, sequence);
+            if (mutex.exclusively(() -> isLow(counter)) && isPlentiful(database, sequence)) reserve(database, sequence);
+        });
+    }
+
+    /// Forgets the databases that are not among these.
+    public void retain(List<String> databases) {
+        var _ = mutex.exclusively(() -> {
+            chosen.keySet().retainAll(databases);
+            return stocks.keySet().removeIf(counter -> !databases.contains(counter.database()));
+        });
+    }
+
+    private boolean isLow(Counter counter) {
+        Stock stock = stocks.get(counter);
+        return stock == null || stock.count() <= stock.lowCount();
+    }
+
+    /// The last values are left to those who ask for them.
+    private static boolean isPlentiful(Database database, SequenceDefinition sequence) {
+        long last = SequenceCounter.decode(sequence, read(database, sequence, Consistency.EVENTUAL)).lastValue();
+        return SequenceCounter.valuesAfter(last, sequence.options(), 2 * SHARES) == 2 * SHARES;
+    }
+
+    /// A replica may lack this node's own reservation, so only the leader makes values void.
+    private void compareEpoch(Database database, SequenceDefinition sequence) {
+        var counter = new Counter(database, sequence);
+        long version = database.cachedCatalog().version();
+        Stock stock = stock(counter).orElse(null);
+        if (stock == null) return;
+        try {
+            if (SequenceCounter.epoch(read(database, sequence, Consistency.EVENTUAL)) != stock.epoch()
+                && SequenceCounter.epoch(read(database, sequence, Consistency.LINEARIZABLE)) != stock.epoch())
+                discard(database, sequence);
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.UNAVAILABLE) throw failure;
+        }
+        var checked = new Stock(stock.epoch(), version, stock.lowCount(), stock.blocks());
+        var _ = mutex.exclusively(() -> stocks.replace(counter, stock, checked));
+    }
+
+    /// Reads the counters at their leader, for a node that was told of a change.
+    public void discardVoid(Database database) {
+        for (SequenceDefinition sequence : database.cachedCatalog().sequences())
+            if (stock(new Counter(database, sequence)).filter(its -> its.epoch() != SequenceCounter.epoch(read(database, sequence, Consistency.LINEARIZABLE))).isPresent())
+                discard(database, sequence);
+    }
+
+    private static @Nullable Bytes read(Database database, SequenceDefinition sequence, Consistency level) {
+        return database.store().get(database.keyspace(), Sequences.key(sequence), level);
+    }
+
+    private void reserve(Database database, SequenceDefinition sequence) {
+        LocalSequences local = local(database);
+        long span = local.spans().getOrDefault(sequence.oid(), 1L);
+        long fresh = random.getAsLong() | 1;
+        Bytes before = database.getAndUpdate(Sequences.key(sequence), stored -> {
+            SequenceCounter old = SequenceCounter.decode(sequence, stored);
+            return Sequences.advance(sequence, old, size(sequence, old, span)).encode(epochAfter(stored, fresh));
+        });
+        SequenceCounter old = SequenceCounter.decode(sequence, before);
+        Block block = Sequences.blockAfter(sequence, old, size(sequence, old, span));
+        var stock = new Stock(epochAfter(before, fresh), local.catalogVersion(), block.count() / 2, new ArrayDeque<>());
+        var _ = mutex.exclusively(() -> {
+            Stock earlier = stocks.put(new Counter(database, sequence), stock);
+            if (earlier != null && earlier.epoch() == stock.epoch()) stock.blocks().addAll(earlier.blocks());
+            return stock.blocks().add(block);
+        });
+    }
+
+    private static long epochAfter(@Nullable Bytes stored, long fresh) {
+        return SequenceCounter.epoch(stored) == 0 ? fresh : SequenceCounter.epoch(stored);
+    }
+
+    private static long size(SequenceDefinition sequence, SequenceCounter counter, long span) {
+        long most = Math.abs(span / sequence.options().increment());
+        return Math.max(1, SequenceCounter.valuesAfter(counter.lastValue(), sequence.options(), most * SHARES) / SHARES);
+    }
+}

@@ -1,0 +1,141 @@
+package io.capstan.sql.table.write;
+
+import java.util.ArrayList;
+import io.capstan.core.Bytes;
+import io.capstan.sql.table.transaction.Database;
+import java.util.stream.Gatherers;
+import java.util.Iterator;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.sql.store.KvConversions;
+import io.capstan.sql.store.KvIngest;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Optional;
+import io.capstan.sql.layout.PartitionedKeys;
+import java.util.Set;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.schema.TableDefinition;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import io.capstan.sql.layout.VersionCopy;
+import io.capstan.sql.store.KvConversions.Change;
+
+/// Makes the new storage of a table follow the rows of its old one. Nobody else uses the new
+/// storage yet, and the two definitions differ in nothing else.
+///
+/// Invariant: once the last state of every row was copied, the new indexes match the rows.
+public final class RowCopier {
+    /// So many rows are read together, and held with their index entries.
+    private static final int ROWS_PER_STEP = 4096;
+
+    private final Database database;
+    private final KvConversions store;
+    private final StoredTable source;
+    private final WritableTable target;
+    private final RowRules rules;
+    private final KvIngest ingest;
+
+    public RowCopier(WriteContext context, TableDefinition from, TableDefinition to) {
+        database = context.transaction().database();
+        store = database.store().conversions();
+        source = context.writable(from).stored();
+        target = new WritableTable(context.names().with(context.names().catalog().with(to)), to);
+        rules = new RowRules(target, context);
+        ingest = database.store().ingest(keyspaceOf(target.stored()), database.waitLimit());
+    }
+
+    /// The old rows lie in this range, perhaps among other keys.
+    public KeyRange sourceKeys() {
+        int id = source.definition().storage().id();
+        Bytes prefix = StorageKeys.prefix(id);
+        return PartitionedKeys.formatOf(keyspaceOf(source), id).map(PartitionedKeys::range).orElse(new KeyRange(prefix, prefix.prefixEnd()));
+    }
+
+    /// Takes keys and values as they are stored. Returns how many were rows of the table.
+    public int copy(List<Change> changes) {
+        Map<Bytes, Change> latest = new TreeMap<>();
+        for (Change change : changes) asRow(change).ifPresent(row -> latest.put(row.key(), row));
+        latest.values().stream().gather(Gatherers.windowFixed(ROWS_PER_STEP)).forEachOrdered(rows -> {
+            database.waitLimit().check();
+            write(hasUniqueIndex() ? newest(rows) : rows);
+        });
+        return latest.size();
+    }
+
+    private Optional<Change> asRow(Change stored) {
+        Bytes key = PartitionedKeys.original(stored.key());
+        Bytes value = stored.value();
+        return key.startsWith(StorageKeys.prefix(source.definition().storage().id())) && (value == null || !VersionCopy.isCopy(key, value))
+            ? Optional.of(new Change(key, value, stored.isFirst())) : Optional.empty();
+    }
+
+    private boolean hasUniqueIndex() {
+        return target.indexes().stream().anyMatch(index -> index.definition().isUnique() && !index.definition().isHidden());
+    }
+
+    /// A feed has no order between rows. An old state of one row could take the unique entry that
+    /// another has got since, and remove it with its next change.
+    private List<Change> newest(List<Change> rows) {
+        Iterator<@Nullable Bytes> values = read(source, rows.stream().map(Change::key).toList());
+        List<Change> newest = new ArrayList<>();
+        for (Change row : rows) {
+            Bytes value = values.next();
+            if (value == null || !VersionCopy.isCopy(row.key(), value)) newest.add(new Change(row.key(), value, row.isFirst()));
+        }
+        return newest;
+    }
+
+    private void write(List<Change> rows) {
+        Set<Bytes> removed = entriesCopiedBefore(rows);
+        for (Change row : rows) {
+            if (row.value() == null) {
+                removed.add(targetKey(row));
+                continue;
+            }
+            ingest.put(storedKey(targetKey(row)), row.value());
+            for (BoundIndex.Entry entry : entriesOf(targetKey(row), row.value())) {
+                removed.remove(entry.key());
+                ingest.put(storedKey(entry.key()), entry.value());
+            }
+        }
+        removed.forEach(key -> ingest.delete(storedKey(key)));
+        ingest.flush();
+    }
+
+    /// Leaves out the unique entries that other rows have taken since.
+    private Set<Bytes> entriesCopiedBefore(List<Change> rows) {
+        Set<Bytes> own = new TreeSet<>();
+        if (target.indexes().isEmpty()) return own;
+        List<Bytes> keys = rows.stream().filter(row -> !row.isFirst()).map(this::targetKey).toList();
+        Iterator<@Nullable Bytes> values = read(target.stored(), keys);
+        List<BoundIndex.Entry> unique = new ArrayList<>();
+        for (Bytes key : keys)
+            for (BoundIndex.Entry entry : entriesOf(key, values.next())) {
+                if (entry.index().definition().isUnique()) unique.add(entry);
+                else own.add(entry.key());
+            }
+        Iterator<@Nullable Bytes> owners = read(target.stored(), unique.stream().map(BoundIndex.Entry::key).toList());
+        for (BoundIndex.Entry entry : unique) if (Objects.equals(entry.value(), owners.next())) own.add(entry.key());
+        return own;
+    }
+
+    private List<BoundIndex.Entry> entriesOf(Bytes key, @Nullable Bytes value) {
+        return value == null || target.indexes().isEmpty() ? List.of() : rules.keyed(target.stored().decode(key, value)).entries();
+    }
+
+    private Iterator<@Nullable Bytes> read(StoredTable table, List<Bytes> keys) {
+        String keyspace = keyspaceOf(table);
+        return store.getAll(keyspace, keys.stream().map(key -> PartitionedKeys.stored(keyspace, key)).toList()).iterator();
+    }
+
+    private Bytes targetKey(Change row) {
+        return target.stored().rowKey(row.key().slice(StorageKeys.PREFIX_BYTES, row.key().length()));
+    }
+
+    private Bytes storedKey(Bytes key) { return PartitionedKeys.stored(keyspaceOf(target.stored()), key); }
+
+    private static String keyspaceOf(StoredTable table) { return table.definition().storage().keyspace().name(); }
+}
