@@ -1,5 +1,6 @@
 package io.capstan.sqlsim;
 
+import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.backup.BackupException;
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.client.net.CapstanException;
@@ -120,7 +121,8 @@ final class SqlLoad implements ClientLoad {
                     switch (chosen) {
                         case USUAL -> List.of();
                         case SESSIONS -> SessionPrograms.all();
-                        case LOCKS -> List.of(new KeptLocks());
+                        case CONVERSIONS -> List.of(new ConvertedTables());
+case LOCKS -> List.of(new KeptLocks());
                         case FRESH ->
                                 List.of(
                                         new FreshCounters(
@@ -257,7 +259,11 @@ final class SqlLoad implements ClientLoad {
         if (random.chance(BURSTS_WITH_AUDIT)) rereadHotKeys();
     }
 
-    private Program nextProgram() {
+    /// Then some tables have no snapshots at times.
+private boolean convertsTables() { return programs.get(1) instanceof ConvertedTables; }
+
+private Program nextProgram() {
+if (convertsTables()) return programs.get(1);
         if (checksFreshness && tenants.isEmpty() && random.chance(BURSTS_ON_COUNTERS))
             return programs.getLast();
         return tenants.isPresent() && random.chance(BURSTS_ON_TENANTS)
@@ -280,7 +286,7 @@ final class SqlLoad implements ClientLoad {
                 attempt -> {
                     var audit = new SqlAudit(attempt, isLinearizable);
                     program.audit(audit);
-                    if (random.chance(0.2)) audit.checkDatabase();
+                    if (random.chance(0.2) && !convertsTables()) audit.checkDatabase();
                 },
                 () -> {});
     }
@@ -389,7 +395,10 @@ final class SqlLoad implements ClientLoad {
                     while (!nodes.stopCleaners()) process.sleep(100);
                     for (Program program : programs)
                         while (!commits(process, DATABASE, program::run)) process.sleep(10);
-                    for (String database : List.of(DATABASE, Restores.DATABASE))
+                    for (Program program : programs)
+ for (String sql : program.lastStatements())
+  while (!commits(process, DATABASE, attempt -> attempt.execute(sql))) process.sleep(10);
+for (String database : List.of(DATABASE, Restores.DATABASE))
                         while (!commits(
                                 process, database, attempt -> attempt.execute("VACUUM ANALYZE")))
                             process.sleep(10);

@@ -1,5 +1,6 @@
 package io.capstan.sqlsim;
 
+import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.trace.CoverageMark;
@@ -53,12 +54,13 @@ public record SqlPlan(
         boolean hasOperator,
         Programs programs)
         implements ExternalWorkload {
-    /// The usual programs, the [SessionPrograms], [KeptLocks], [FreshCounters] or the
+    /// The usual programs, the [SessionPrograms], [KeptLocks], [ConvertedTables], [FreshCounters] or the
     /// [ObjectPrograms].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
         LOCKS("sql-locks"),
+CONVERSIONS("sql-conversions"),
         FRESH("sql-fresh"),
         OBJECTS("sql-objects");
 
@@ -142,7 +144,8 @@ public record SqlPlan(
                                 switch (programs) {
                                     case USUAL -> SqlMark.values();
                                     case SESSIONS -> SessionPrograms.Mark.values();
-                                    case LOCKS -> KeptLocks.Mark.values();
+                                    case CONVERSIONS -> ConvertedTables.Mark.values();
+case LOCKS -> KeptLocks.Mark.values();
                                     case FRESH -> FreshCounters.Mark.values();
                                     case OBJECTS -> ObjectPrograms.Mark.values();
                                 }));

@@ -63,7 +63,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private Optional<SqlSagas> sagas = Optional.empty();
     private int sessions;
     private boolean ended;
-private boolean isRefreshing;
+
 
     /// `onFailure` gets what a thread throws. All processes of a cluster agree on `copiesVersions`,
     /// which only matters if its databases split.
@@ -166,10 +166,9 @@ private boolean isRefreshing;
         runtime.pause(nanos);
     }
 
-    /// Starts what keeps a real node ready to be cut off, unless it runs already.
+    /// Starts what keeps a real node ready to be cut off.
 public void keepRefreshing() {
- if (isRefreshing) return;
- isRefreshing = true;
+ 
  NodeRefresh refresh = engine.newRefresh(store);
  startThread(COPIER_STALL_CHANCE, () -> {
    while (isAlive()) { refresh.runRound(); runtime.sleep(NodeRefresh.INTERVAL); }

@@ -47,7 +47,12 @@ final class NumberedWrites {
         return number;
     }
 
-    void check(SqlAudit audit, Collection<Long> found) {
+    boolean mustBeSeen(long number, SqlAudit audit) {
+ Acknowledgement heard = acknowledged.get(number);
+ return heard != null && audit.mustSee(heard.process(), heard.nanos());
+}
+
+void check(SqlAudit audit, Collection<Long> found) {
         Set<Long> present = new TreeSet<>();
         for (long number : found) {
             audit.require(

@@ -15,6 +15,9 @@ public interface Program {
     /// Runs one transaction. A failure that applications must expect is thrown.
     void run(SqlAttempt attempt);
 
-    /// Reads its tables and checks its laws.
+    /// Each of them commits by itself before the last audit.
+default List<String> lastStatements() { return List.of(); }
+
+/// Reads its tables and checks its laws.
     void audit(SqlAudit audit);
 }

@@ -25,7 +25,9 @@ public final class SqlAudit {
         attempt.markOnCommit(SqlMark.AUDITED);
     }
 
-    /// Whether the snapshot must contain a commit that this process acknowledged at this time.
+    boolean isLinearizable() { return isLinearizable; }
+
+/// Whether the snapshot must contain a commit that this process acknowledged at this time.
     boolean mustSee(SqlProcess process, long acknowledgedNanos) {
         return acknowledgedNanos < startNanos
                 && (isLinearizable || process.equals(attempt.connection().process()));
