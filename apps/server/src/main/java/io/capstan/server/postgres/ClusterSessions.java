@@ -94,7 +94,7 @@ private volatile boolean isClosed;
                         .requester(ClusterSessions::requester)
                         .buildFor(trusted, ClusterSessions::trace);
         environment = new SystemEnvironment(memory, new FeedPages(client));
-        engine = new Engine(environment);
+        engine = new Engine(environment, environment);
         Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);

@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import io.capstan.sql.table.transaction.SequenceBlocks;
 import java.util.function.Supplier;
 import io.capstan.sql.api.SqlChanges;
 import io.capstan.sql.api.SqlSagas;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The machine's clock, unpredictable random numbers, feeds and sagas, for SQL functions.
-final class SystemEnvironment implements Environment {
+final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
     private final SecureRandom random = new SecureRandom();
     private final SqlMemory memory;
     private final SqlChanges changes;

@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.policy.Frontend;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
@@ -248,7 +249,7 @@ static List<String> asText(Map<String, String> options) {
                 instanceof ParseResult.Value<Guarantees>(Guarantees guarantees))
             edit.notice(
                     Notice.of(
-                            GuaranteeCard.format(title, guarantees, store().systemVoters())
+                            Frontend.SQL.card(guarantees).format(title) + GuaranteeCard.systemGroupLine(guarantees, store().systemVoters())
                                     + moreLines));
     }
 

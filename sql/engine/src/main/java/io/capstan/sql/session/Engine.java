@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import java.util.function.Supplier;
 import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.RoleGraph;
@@ -45,9 +46,12 @@ private final SequenceBlocks blocks;
     private final StatisticsCache statistics = new StatisticsCache();
     private final AutoAnalyzer analyzer = new AutoAnalyzer(statistics);
 
-    public Engine(Environment environment) {
+    /// For threads that take turns, as in a simulation.
+public Engine(Environment environment) { this(environment, Supplier::get); }
+
+public Engine(Environment environment, SequenceBlocks.Mutex mutex) {
         this.environment = environment;
-this.blocks = new SequenceBlocks(environment::exclusively, environment::randomLong);
+this.blocks = new SequenceBlocks(mutex, environment::randomLong);
         this.startMicros = environment.unixMicros();
     }
 

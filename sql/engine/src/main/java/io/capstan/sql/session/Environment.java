@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import java.util.function.Supplier;
 import io.capstan.sql.api.SqlChanges;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.error.SqlException;
@@ -16,10 +15,6 @@ public interface Environment {
     long randomLong();
 
     void sleep(long millis);
-
-/// Runs short work that never waits, while no other thread does. This default is for an engine
-/// whose threads take turns.
-default <T> T exclusively(Supplier<T> work) { return work.get(); }
 
     /// The budget that all sessions share.
     default SqlMemory memory() {
