@@ -5,7 +5,9 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.TableId;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.kernel.cell.RecordedWrites;
@@ -25,6 +27,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The background task of a node that finds the batches which SQL's commits have left in the
 /// [BatchLog].
@@ -104,6 +108,34 @@ public final class BatchReplay {
                 .allMatch(place -> replay(place, true));
     }
 
+    /// Replays the batches that are stored in the table or have rows for it. Returns whether no
+    /// replica had any.
+    boolean findsNoneOf(TableId table, String main) {
+        List<TableEntry> all = client.tables();
+        keyspaces.forgetUnlessIn(all);
+        boolean[] isEmpty = {true};
+        for (Place place :
+                places(
+                        all.stream()
+                                .filter(each -> Keyspaces.mainOf(each.name()).equals(main))
+                                .toList()))
+            replay(
+                    place,
+                    true,
+                    record -> {
+                        boolean concernsTable =
+                                place.home.id().equals(table)
+                                        || tablesOf(record).anyMatch(table::equals);
+                        isEmpty[0] &= !concernsTable;
+                        return concernsTable;
+                    });
+        return isEmpty[0];
+    }
+
+    private static Stream<TableId> tablesOf(RecordedWrites record) {
+        return record.parts().stream().map(CellBatches::tableOf);
+    }
+
     private List<Place> places(List<TableEntry> tables) {
         List<Place> places = new ArrayList<>();
         Set<String> databases = new TreeSet<>();
@@ -111,6 +143,8 @@ public final class BatchReplay {
             String main = Keyspaces.mainOf(table.name());
             if (!Keyspace.of(table.name(), table.policy()).hasCells()
                     || tables.stream().noneMatch(other -> other.name().equals(main))) continue;
+            if (new KnownFences(client).stageOf(Stream.of(table.id())) == TableFence.Stage.REPLACED)
+                continue;
             if (databases.add(main))
                 places.add(new Place(keyspaces.table(main), StorageKeys.BATCHES));
             for (KeyRange shard : ShardRanges.of(table.policy()))
@@ -135,6 +169,14 @@ public final class BatchReplay {
     }
 
     private boolean replay(Place place, boolean wantsAll) {
+        return replay(
+                place,
+                wantsAll,
+                record -> wantsAll || BatchLog.isAbandoned(record, client.runtime().wallMillis()));
+    }
+
+    /// A batch for a converted table was either complete before the switch, or has written nothing.
+    private boolean replay(Place place, boolean wantsAll, Predicate<RecordedWrites> isDue) {
         var log = new BatchLog<>(new CellBatches(client, wantsAll));
         boolean[] isEmpty = {true};
         reader(place, wantsAll)
@@ -145,13 +187,14 @@ public final class BatchReplay {
                         row -> {
                             RecordedWrites record =
                                     CellBatches.recordIn(place.home, row).orElse(null);
-                            if (record == null
-                                    || !(wantsAll
-                                            || BatchLog.isAbandoned(
-                                                    record, client.runtime().wallMillis()))) return;
+                            if (record == null || !isDue.test(record)) return;
                             var entry = new CellBatches.Entry(place.home, List.of(row.key()));
-                            if (!attempt(
-                                    () ->
+                            TableFence.Stage fence =
+                                    new KnownFences(client).stageOf(tablesOf(record));
+                            if (fence == TableFence.Stage.REPLACED)
+                                new CellBatches(client, wantsAll).delete(entry);
+                            else if (fence.includes(TableFence.Stage.NO_WRITES)
+                                    || !attempt(() ->
                                             log.replay(entry, record)
                                                     .whenDone(
                                                             isWritten -> isEmpty[0] &= isWritten)))

@@ -224,7 +224,7 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
         return Promise.of(BatchLog.Attempt.WRITTEN);
     }
 
-    private static TableId tableOf(Part part) {
+    static TableId tableOf(Part part) {
         return new TableId(Long.parseLong(part.table()));
     }
 

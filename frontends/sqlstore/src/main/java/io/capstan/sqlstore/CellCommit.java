@@ -3,6 +3,7 @@ package io.capstan.sqlstore;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.request.Mutation;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
@@ -73,6 +74,7 @@ final class CellCommit {
             askForRoom();
             List<ShardRows> records = log.recordsBesideRows(writes);
             sendInvisible("staging", records.subList(0, records.size() - 1), Bytes.EMPTY);
+            cells.awaitUnfenced(writes);
             log.requireRecent(records.getLast());
             decideBy(records.getLast());
             finish(
@@ -89,6 +91,7 @@ final class CellCommit {
         List<Mutation.Put> records = log.recordsInTransaction(writes);
         for (Mutation.Put record : records)
             transaction.put(main.name(), record.key(), record.value());
+        cells.awaitUnfenced(writes);
         decide(commit);
         finish(log, main, records);
         succeed();
@@ -221,6 +224,7 @@ final class CellCommit {
 
     private void finish(CellBatches log, Table home, List<Mutation.Put> records) {
         try {
+            if (CellBatches.isBesideRows(home)) requireSeenByConversions(home);
             log.finish(
                     home,
                     records,
@@ -235,6 +239,17 @@ final class CellCommit {
                     "the transaction is in the batch log, and its remaining rows take effect once their replicas accept them; do not repeat it. The cause: "
                             + failure.getMessage());
         }
+    }
+
+    /// A record in another table can arrive after a conversion has looked for the last time. Then
+    /// none of its rows may be written, and [BatchReplay] decides.
+    private void requireSeenByConversions(Table home) {
+        List<ShardRows> elsewhere =
+                writes.stream().filter(write -> !write.table().id().equals(home.id())).toList();
+        if (cells.fenceOf(elsewhere).includes(TableFence.Stage.NO_WRITES))
+            throw new KvException(
+                    KvException.Kind.UNKNOWN_COMMIT,
+                    "ALTER TABLE is giving a table another policy; all rows of the transaction will take effect, or none");
     }
 
     private void succeed() {

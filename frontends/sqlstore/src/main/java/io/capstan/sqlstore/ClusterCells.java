@@ -4,6 +4,7 @@ import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Mutation;
@@ -284,6 +285,24 @@ final class ClusterCells implements KvCells {
     @Override
     public int randomInt() {
         return (int) client.runtime().randomLong();
+    }
+
+    /// Call it just before a batch is logged. A conversion waits for the batches of its table.
+    void awaitUnfenced(List<CellRequests.ShardRows> writes) {
+        long endNanos = nanos() + CapstanClient.DEFAULT_DEADLINE.toNanos();
+        while (true) {
+            TableFence.Stage stage = keyspaces.call(() -> fenceOf(writes));
+            if (!stage.includes(TableFence.Stage.NO_BATCHES)) return;
+            if (stage == TableFence.Stage.REPLACED || nanos() - endNanos > 0)
+                throw new KvException(
+                        KvException.Kind.SERIALIZATION,
+                        "could not serialize access: ALTER TABLE is giving a table another policy");
+            requests.sleep(POLL);
+        }
+    }
+
+    TableFence.Stage fenceOf(List<CellRequests.ShardRows> writes) {
+        return new KnownFences(client).stageOf(writes.stream().map(write -> write.table().id()));
     }
 
     void requireThread() {

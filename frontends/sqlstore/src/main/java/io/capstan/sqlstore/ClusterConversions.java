@@ -1,12 +1,10 @@
 package io.capstan.sqlstore;
 
-import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableFence;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
@@ -92,10 +90,17 @@ final class ClusterConversions implements KvConversions {
     }
 
     @Override
+    public void pause(long millis) {
+        client.runtime().sleep(Duration.ofMillis(millis));
+    }
+
+    @Override
     public List<String> stalledFences() {
         long nowNanos = client.runtime().monotonicNanos();
         List<TableFence> running =
-                knownFences().stream().filter(fence -> fence.stage().isRunning()).toList();
+                keyspaces.call(new KnownFences(client)::all).stream()
+                        .filter(fence -> fence.stage().isRunning())
+                        .toList();
         firstSeenNanos.keySet().retainAll(running);
         List<TableId> stalled = new ArrayList<>();
         for (TableFence fence : running) {
@@ -111,17 +116,5 @@ final class ClusterConversions implements KvConversions {
             if (!names.containsKey(fence.table()))
                 new ClusterFence(client, keyspaces, fence).endWithoutTable();
         return stalled.stream().filter(names::containsKey).map(names::get).toList();
-    }
-
-    /// The node itself answers.
-    private List<TableFence> knownFences() {
-        return keyspaces
-                .call(() ->
-                        client.catalog(ReadOptions.at(Consistency.EVENTUAL))
-                                .rows(TableFence.PREFIX))
-                .values()
-                .stream()
-                .map(TableFence::decode)
-                .toList();
     }
 }

@@ -1,6 +1,5 @@
 package io.capstan.sqlstore;
 
-import java.time.Duration;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -15,6 +14,7 @@ import io.capstan.core.catalog.TableFence.Stage;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvException;
 import java.util.List;
@@ -87,13 +87,10 @@ final class ClusterFence implements KvConversions.Fence {
 
     @Override
     public Optional<String> obstacle() {
-        return keyspaces.call(() -> unconfirmed().or(this::changeOfTable));
+        return keyspaces.call(() -> unconfirmed().or(this::changeOfTable).or(this::batches));
     }
 
-    @Override
-public void pause(long millis) { client.runtime().sleep(Duration.ofMillis(millis)); }
-
-private Optional<String> unconfirmed() {
+    private Optional<String> unconfirmed() {
         SortedMap<Bytes, Bytes> confirmed =
                 client.catalog(ReadOptions.DEFAULT).rows(CatalogKeys.CONFIRMED);
         List<String> missing =
@@ -127,6 +124,20 @@ private Optional<String> unconfirmed() {
                         && shards.stream().noneMatch(shard -> shard.configuration().isJoint())
                 ? Optional.empty()
                 : Optional.of("a replica of the table to finish its move");
+    }
+
+    private Optional<String> batches() {
+        if ((stage() != Stage.NO_BATCHES && stage() != Stage.NO_WRITES)
+                || !Keyspace.of(name, keyspaces.table(name).policy()).hasCells())
+            return Optional.empty();
+        try {
+            return new BatchReplay(client, keyspaces)
+                            .findsNoneOf(last.table(), Keyspaces.mainOf(name))
+                    ? Optional.empty()
+                    : Optional.of("the table's logged batches to be written");
+        } catch (CapstanException _) {
+            return Optional.of("all replicas of the batch log to answer");
+        }
     }
 
     private List<ShardDescriptor> shards() {

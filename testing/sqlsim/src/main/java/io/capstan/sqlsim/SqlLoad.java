@@ -1,6 +1,5 @@
 package io.capstan.sqlsim;
 
-import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.backup.BackupException;
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.client.net.CapstanException;
@@ -19,6 +18,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.Bank;
+import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.sqlsim.program.EventLog;
 import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.IndexBuilds;
@@ -122,7 +122,7 @@ final class SqlLoad implements ClientLoad {
                         case USUAL -> List.of();
                         case SESSIONS -> SessionPrograms.all();
                         case CONVERSIONS -> List.of(new ConvertedTables());
-case LOCKS -> List.of(new KeptLocks());
+                        case LOCKS -> List.of(new KeptLocks());
                         case FRESH ->
                                 List.of(
                                         new FreshCounters(
@@ -260,10 +260,12 @@ case LOCKS -> List.of(new KeptLocks());
     }
 
     /// Then some tables have no snapshots at times.
-private boolean convertsTables() { return programs.get(1) instanceof ConvertedTables; }
+    private boolean convertsTables() {
+        return programs.get(1) instanceof ConvertedTables;
+    }
 
-private Program nextProgram() {
-if (convertsTables()) return programs.get(1);
+    private Program nextProgram() {
+        if (convertsTables()) return programs.get(1);
         if (checksFreshness && tenants.isEmpty() && random.chance(BURSTS_ON_COUNTERS))
             return programs.getLast();
         return tenants.isPresent() && random.chance(BURSTS_ON_TENANTS)
@@ -396,9 +398,10 @@ if (convertsTables()) return programs.get(1);
                     for (Program program : programs)
                         while (!commits(process, DATABASE, program::run)) process.sleep(10);
                     for (Program program : programs)
- for (String sql : program.lastStatements())
-  while (!commits(process, DATABASE, attempt -> attempt.execute(sql))) process.sleep(10);
-for (String database : List.of(DATABASE, Restores.DATABASE))
+                        for (String sql : program.lastStatements())
+                            while (!commits(process, DATABASE, attempt -> attempt.execute(sql)))
+                                process.sleep(10);
+                    for (String database : List.of(DATABASE, Restores.DATABASE))
                         while (!commits(
                                 process, database, attempt -> attempt.execute("VACUUM ANALYZE")))
                             process.sleep(10);

@@ -74,7 +74,7 @@ final class SqlNodes {
                         run.reshards(),
                         onFailure);
         processes.put(place, process);
-process.keepRefreshing();
+        process.keepRefreshing();
         process.startThread(
                 CLEANER_STALL_CHANCE,
                 () -> {

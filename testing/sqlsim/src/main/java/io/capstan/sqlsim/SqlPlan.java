@@ -1,6 +1,5 @@
 package io.capstan.sqlsim;
 
-import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.trace.CoverageMark;
@@ -21,6 +20,7 @@ import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.KeptLocks;
 import io.capstan.sqlsim.program.ManyRows;
@@ -54,13 +54,13 @@ public record SqlPlan(
         boolean hasOperator,
         Programs programs)
         implements ExternalWorkload {
-    /// The usual programs, the [SessionPrograms], [KeptLocks], [ConvertedTables], [FreshCounters] or the
-    /// [ObjectPrograms].
+    /// The usual programs, the [SessionPrograms], [KeptLocks], [ConvertedTables], [FreshCounters]
+    /// or the [ObjectPrograms].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
         LOCKS("sql-locks"),
-CONVERSIONS("sql-conversions"),
+        CONVERSIONS("sql-conversions"),
         FRESH("sql-fresh"),
         OBJECTS("sql-objects");
 
@@ -145,7 +145,7 @@ CONVERSIONS("sql-conversions"),
                                     case USUAL -> SqlMark.values();
                                     case SESSIONS -> SessionPrograms.Mark.values();
                                     case CONVERSIONS -> ConvertedTables.Mark.values();
-case LOCKS -> KeptLocks.Mark.values();
+                                    case LOCKS -> KeptLocks.Mark.values();
                                     case FRESH -> FreshCounters.Mark.values();
                                     case OBJECTS -> ObjectPrograms.Mark.values();
                                 }));

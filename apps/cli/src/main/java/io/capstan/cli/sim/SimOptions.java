@@ -95,7 +95,7 @@ final class SimOptions {
                             + " 'sql-staged' for SQL that stages even a few writes;"
                             + " 'sql-sessions' for notifications and shared locks;"
                             + " 'sql-locks' for locks while leaders move;"
-+ " 'sql-conversions' for tables that change their policies;"
+                            + " 'sql-conversions' for tables that change their policies;"
                             + " 'sql-fresh' for reads just after other nodes' commits;"
                             + " 'sql-objects' for triggers, partitions and other objects;"
                             + " 'programs' for shard programs; 'dynamodb', 'cql' and 'etcd' for gateways;"

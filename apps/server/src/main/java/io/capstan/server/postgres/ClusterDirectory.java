@@ -90,11 +90,17 @@ record ClusterDirectory(NodeSessions local, PeerSessions peers, Caller caller, S
         return result.get();
     }
 
-@Override
-public void refreshOthers(String database, WaitLimit limit, Consumer<String> problems) {
- peers.askAll(SessionPages.REFRESH, database, Boolean::valueOf, (node, isDone) -> {
-   if (!isDone) problems.accept("node " + node + " cannot read the catalog");
-   return false;
- }, limit, problems);
-}
+    @Override
+    public void refreshOthers(String database, WaitLimit limit, Consumer<String> problems) {
+        peers.askAll(
+                SessionPages.REFRESH,
+                database,
+                Boolean::valueOf,
+                (node, isDone) -> {
+                    if (!isDone) problems.accept("node " + node + " cannot read the catalog");
+                    return false;
+                },
+                limit,
+                problems);
+    }
 }

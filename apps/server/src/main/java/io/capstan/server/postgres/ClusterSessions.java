@@ -1,6 +1,5 @@
 package io.capstan.server.postgres;
 
-import io.capstan.sql.session.NodeRefresh;
 import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
@@ -22,6 +21,7 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.memory.TemporaryFiles;
 import io.capstan.sql.session.Engine;
+import io.capstan.sql.session.NodeRefresh;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sqlstore.BatchReplay;
 import io.capstan.sqlstore.ClusterStore;
@@ -66,7 +66,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private final BatchReplay batches;
     private final NodeLoop loop;
     private final List<SqlJob> jobs;
-private volatile boolean isClosed;
+    private volatile boolean isClosed;
 
     public ClusterSessions(
             LocalNode node,
@@ -116,9 +116,9 @@ private volatile boolean isClosed;
                 new ClusterStore(
                         client, keyspaces, copies, this::requestJobs, limits.maxSnapshotAge());
         NodeRefresh refresh = engine.newRefresh(quiet);
-local.refreshWith(refresh::follow);
-Thread.ofVirtual().name("sql-refresh").start(() -> keepRefreshing(refresh));
-// The node may have stopped between a DROP and its cleanup.
+        local.refreshWith(refresh::follow);
+        Thread.ofVirtual().name("sql-refresh").start(() -> keepRefreshing(refresh));
+        // The node may have stopped between a DROP and its cleanup.
         requestJobs();
         if (security.isPresent()) {
             var settings = new RoleSettingsCleanup(engine, store, security.get().roles()::current);
@@ -128,14 +128,14 @@ Thread.ofVirtual().name("sql-refresh").start(() -> keepRefreshing(refresh));
     }
 
     private void keepRefreshing(NodeRefresh refresh) {
- while (true) {
-  client.runtime().sleep(NodeRefresh.INTERVAL);
-  if (isClosed) return;
-  refresh.runRound();
- }
-}
+        while (true) {
+            client.runtime().sleep(NodeRefresh.INTERVAL);
+            if (isClosed) return;
+            refresh.runRound();
+        }
+    }
 
-private SqlJob onThread(BackgroundJob job, Predicate<WaitLimit> work) {
+    private SqlJob onThread(BackgroundJob job, Predicate<WaitLimit> work) {
         return new SqlJob(
                 loop,
                 job,
@@ -194,7 +194,7 @@ private SqlJob onThread(BackgroundJob job, Predicate<WaitLimit> work) {
     @Override
     public void close() {
         isClosed = true;
-loop.close();
+        loop.close();
         jobs.forEach(SqlJob::stop);
         copies.stop();
         batches.stop();

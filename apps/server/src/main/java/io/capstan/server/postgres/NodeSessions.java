@@ -1,6 +1,5 @@
 package io.capstan.server.postgres;
 
-import java.util.function.Predicate;
 import io.capstan.core.id.NodeId;
 import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.AuditLog;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// The open SQL sessions of this node. Many threads call it at once.
@@ -41,7 +41,7 @@ public final class NodeSessions {
     /// `self` is not asked before the first connection.
     private volatile Predicate<String> refresh = _ -> false;
 
-public NodeSessions(String name, Supplier<NodeId> self, Optional<AuditLog> audit) {
+    public NodeSessions(String name, Supplier<NodeId> self, Optional<AuditLog> audit) {
         this.name = name;
         this.self = self;
         this.audit = audit;
@@ -119,8 +119,12 @@ public NodeSessions(String name, Supplier<NodeId> self, Optional<AuditLog> audit
         audit.ifPresent(log -> log.record(event, sender, detail));
     }
 
-void refreshWith(Predicate<String> ofDatabase) { refresh = ofDatabase; }
+    void refreshWith(Predicate<String> ofDatabase) {
+        refresh = ofDatabase;
+    }
 
-/// Returns whether the node now knows the database's latest changes.
-boolean refresh(String database) { return refresh.test(database); }
+    /// Returns whether the node now knows the database's latest changes.
+    boolean refresh(String database) {
+        return refresh.test(database);
+    }
 }

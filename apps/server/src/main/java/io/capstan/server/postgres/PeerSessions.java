@@ -27,7 +27,7 @@ public record PeerSessions(Supplier<CompletableFuture<NodeStatus>> status, PeerH
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final long CHECK_MILLIS = 50;
-private static final String BUSY = "this node is too busy to ask the others";
+    private static final String BUSY = "this node is too busy to ask the others";
 
     /// Without a value, `problem` completes the sentence "node n2 ...".
     private record Answer<T>(String node, @Nullable T value, String problem) {}
@@ -41,12 +41,28 @@ private static final String BUSY = "this node is too busy to ask the others";
             BiPredicate<String, T> settles,
             WaitLimit limit,
             Consumer<String> warnings) {
-askAll(path, body, decode, settles, limit, problem -> warnings.accept(problem + (problem.equals(BUSY) ? "; their" : "; its") + " sessions are left out"));
-}
+        askAll(
+                path,
+                body,
+                decode,
+                settles,
+                limit,
+                problem ->
+                        warnings.accept(
+                                problem
+                                        + (problem.equals(BUSY) ? "; their" : "; its")
+                                        + " sessions are left out"));
+    }
 
-/// The same, but the warnings do not say what follows from a missing answer.
-<T> void askAll(String path, String body, Function<String, T> decode, BiPredicate<String, T> settles, WaitLimit limit, Consumer<String> warnings) {
-List<PeerStatus> peers = peers(limit, warnings);
+    /// The same, but the warnings do not say what follows from a missing answer.
+    <T> void askAll(
+            String path,
+            String body,
+            Function<String, T> decode,
+            BiPredicate<String, T> settles,
+            WaitLimit limit,
+            Consumer<String> warnings) {
+        List<PeerStatus> peers = peers(limit, warnings);
         BlockingQueue<Answer<T>> answers = new LinkedBlockingQueue<>();
         for (PeerStatus peer : peers) {
             var _ = ask(peer, path, body, decode).thenAccept(answers::add);
@@ -58,9 +74,7 @@ List<PeerStatus> peers = peers(limit, warnings);
             if (value == null) problems.add("node " + answer.node() + " " + answer.problem());
             else if (settles.test(answer.node(), value)) return;
         }
-        problems.stream()
-                .sorted()
-                .forEach(warnings);
+        problems.stream().sorted().forEach(warnings);
     }
 
     private List<PeerStatus> peers(WaitLimit limit, Consumer<String> warnings) {
@@ -69,8 +83,7 @@ List<PeerStatus> peers = peers(limit, warnings);
                 status.get().copy().orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         var _ = own.handle((now, failure) -> found.add(failure == null ? now.peers() : List.of()));
         List<PeerStatus> peers = take(found, limit);
-        if (own.isCompletedExceptionally())
-            warnings.accept(BUSY);
+        if (own.isCompletedExceptionally()) warnings.accept(BUSY);
         return peers;
     }
 

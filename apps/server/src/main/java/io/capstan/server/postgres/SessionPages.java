@@ -21,9 +21,10 @@ public record SessionPages(NodeSessions sessions, boolean isSecure) {
     static final String STATEMENTS = PATH + "statements";
     static final String RESET_STATEMENTS = PATH + "reset-statements";
     static final String REFRESH = PATH + "refresh";
-static final String NODE_HEADER = "Capstan-Node";
+    static final String NODE_HEADER = "Capstan-Node";
 
-    /// Hashing the locks of large transactions, or reading a catalog, must not hold up the admin thread.
+    /// Hashing the locks of large transactions, or reading a catalog, must not hold up the admin
+    /// thread.
     public CompletionStage<AdminResponse> handle(AdminQuery query) {
         return CompletableFuture.supplyAsync(() -> respond(query), Thread::startVirtualThread);
     }
@@ -38,7 +39,7 @@ static final String NODE_HEADER = "Capstan-Node";
             case LIST -> ok(SessionMessages.encode(sessions.report(false)));
             case LIST_WITH_LOCKS -> ok(SessionMessages.encode(sessions.report(true)));
             case REFRESH -> ok(Boolean.toString(sessions.refresh(query.body())));
-case SIGNAL -> signal(query.body());
+            case SIGNAL -> signal(query.body());
             case STATEMENTS -> ok(StatementMessages.encode(sessions.statements().report()));
             case RESET_STATEMENTS -> resetStatements(query.body());
             default ->

@@ -1,15 +1,15 @@
 package io.capstan.server.postgres;
 
-import io.capstan.sql.table.transaction.SequenceBlocks;
-import java.util.function.Supplier;
 import io.capstan.sql.api.SqlChanges;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.session.Environment;
+import io.capstan.sql.table.transaction.SequenceBlocks;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The machine's clock, unpredictable random numbers, feeds and sagas, for SQL functions.
@@ -49,9 +49,11 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
     }
 
     @Override
-public synchronized <T> T exclusively(Supplier<T> work) { return work.get(); }
+    public synchronized <T> T exclusively(Supplier<T> work) {
+        return work.get();
+    }
 
-@Override
+    @Override
     public long randomLong() {
         return random.nextLong();
     }

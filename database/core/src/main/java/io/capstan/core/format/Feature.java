@@ -151,9 +151,9 @@ public enum Feature {
     /// The rows that stop a table without transactions while SQL converts it. An older node would
     /// go on writing it.
     TABLE_FENCES(14),
-/// The epoch in the counter of a sequence whose values nodes reserve ahead. An older node would
-/// remove it.
-SEQUENCE_BLOCKS(14),
+    /// The epoch in the counter of a sequence whose values nodes reserve ahead. An older node would
+    /// remove it.
+    SEQUENCE_BLOCKS(14),
 
     /// SQL tables that merge by column, and cells in multi-primary tables. An older node could read
     /// neither.

@@ -86,6 +86,10 @@ final class DatabaseRestore {
             if (table.storage().keyspace().transactional()) continue;
             if (!(present.catalog().entry(table.oid()).orElse(null) instanceof TableDefinition now))
                 continue;
+            if (!now.storage().keyspace().equals(table.storage().keyspace()))
+                throw new BackupException(
+                        "table %s had no history at that time, and was converted since; nothing was changed. Choose a time after the conversion, or restore a backup",
+                        table.name());
             keptTables.add(table.storage().keyspace().name());
             saved = saved.with(saved.catalog().with(withRowsOf(now, table)));
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param called whether `lastValue` has been given out; otherwise it is the next value
 public record SequenceCounter(long lastValue, boolean called) {
     private static final int FORMAT = 1;
-private static final int EPOCH_OFFSET = 2 + Long.BYTES;
+    private static final int EPOCH_OFFSET = 2 + Long.BYTES;
 
     public static SequenceCounter decode(SequenceDefinition sequence, @Nullable Bytes stored) {
         if (stored == null) return new SequenceCounter(sequence.firstValue(), false);
@@ -31,12 +31,16 @@ private static final int EPOCH_OFFSET = 2 + Long.BYTES;
     }
 
     /// With the epoch of the blocks that nodes hold of the sequence.
-public Bytes encode(long epoch) { return encode().concat(Bytes.ofLong(epoch)); }
+    public Bytes encode(long epoch) {
+        return encode().concat(Bytes.ofLong(epoch));
+    }
 
-/// 0 if the row has none.
-public static long epoch(@Nullable Bytes stored) { return stored == null || stored.length() <= EPOCH_OFFSET ? 0 : stored.longAt(EPOCH_OFFSET); }
+    /// 0 if the row has none.
+    public static long epoch(@Nullable Bytes stored) {
+        return stored == null || stored.length() <= EPOCH_OFFSET ? 0 : stored.longAt(EPOCH_OFFSET);
+    }
 
-public boolean isExhausted(SequenceDefinition.Options options) {
+    public boolean isExhausted(SequenceDefinition.Options options) {
         return called && !options.cycle() && valuesAfter(lastValue, options, 1) == 0;
     }
 

@@ -21,6 +21,9 @@ public final class StorageKeys {
     /// See [CatalogLock].
     public static final Bytes MERGEABLE_VERSIONS = internal('j');
 
+    /// Changes when a conversion has stopped the batches of a table; see `TableSwitch`.
+    public static final Bytes BATCH_GUARD = internal('b');
+
     public static final Bytes SETTINGS = internal('p');
     public static final Bytes STATISTICS_SUMMARIES = internal('a');
     public static final Bytes COLUMN_STATISTICS = internal('d');
@@ -67,9 +70,11 @@ public final class StorageKeys {
     }
 
     /// Guards the commit of a conversion from this keyspace; see `TableSwitch`.
-public static Bytes conversion(String keyspace) { return internal('b').concat(Bytes.utf8(KeyspaceNames.suffix(keyspace))); }
+    public static Bytes conversion(String keyspace) {
+        return BATCH_GUARD.concat(Bytes.utf8(KeyspaceNames.suffix(keyspace)));
+    }
 
-public static Bytes sequenceCounter(int counterId) {
+    public static Bytes sequenceCounter(int counterId) {
         return SEQUENCE_COUNTERS.concat(prefix(counterId));
     }
 

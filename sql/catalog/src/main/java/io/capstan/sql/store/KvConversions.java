@@ -35,9 +35,6 @@ public interface KvConversions {
 
         /// What keeps the last step from holding everywhere, in words that follow "waiting for".
         Optional<String> obstacle();
-
-/// Sleeps before the next question.
-void pause(long millis);
     }
 
     boolean canFollow(String keyspace);
@@ -49,6 +46,9 @@ void pause(long millis);
     List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys);
 
     Fence fence(String keyspace);
+
+    /// Sleeps before another attempt.
+    void pause(long millis);
 
     /// The keyspaces whose fences have stood still for so long that their owners may be gone. One
     /// thread calls it regularly.

@@ -32,7 +32,7 @@ public interface SessionDirectory {
 
     Signal.Result send(Signal signal, WaitLimit limit, Consumer<String> warnings);
 
-/// Makes the other nodes load the database's catalog and renew their values of its sequences.
-/// `problems` gets sentences such as "node n2 does not answer".
-default void refreshOthers(String database, WaitLimit limit, Consumer<String> problems) {}
+    /// Makes the other nodes load the database's catalog and renew their values of its sequences.
+    /// `problems` gets sentences such as "node n2 does not answer".
+    default void refreshOthers(String database, WaitLimit limit, Consumer<String> problems) {}
 }

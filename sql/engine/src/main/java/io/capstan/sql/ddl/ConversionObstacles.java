@@ -1,73 +1,119 @@
 package io.capstan.sql.ddl;
 
-import java.util.ArrayList;
-import io.capstan.sql.schema.IndexDefinition;
-import io.capstan.sql.store.Keyspace;
-import java.util.List;
 import io.capstan.sql.error.Notice;
-import java.util.Optional;
-import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.MergedColumns;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.schema.TriggerDefinition;
+import io.capstan.sql.store.Keyspace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /// What keeps a table from moving to another kind of keyspace, and what it gives up there.
 record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage target) {
+    private static final String NEEDS_TRANSACTIONS = " needs transactions";
+
     /// Names all of them in one error.
     void requireNone() {
         List<String> all = new ArrayList<>();
         table.indexes().forEach(index -> ofIndex(index).ifPresent(all::add));
-        if (!target.keyspace().transactional()) addThoseThatNeedTransactions(all);
-        if (table.storage().isDirectory() && edit.database().store().shards().hasPlacedPartitions(table.storage().keyspace().name()))
-            all.add("the places of its partitions (capstan directory reset removes them)");
+        if (target.keyspace().hasCells())
+            all.addAll(AvailableTables.obstacles(table.withStorage(target)));
+        if (!target.keyspace().transactional()) {
+            if (table.declaredPrimaryKey().isEmpty()) all.add("it lacks a primary key");
+            usersOfTransactions().forEach(each -> all.add(each + NEEDS_TRANSACTIONS));
+        }
+        if (table.storage().isDirectory()
+                && edit.database()
+                        .store()
+                        .shards()
+                        .hasPlacedPartitions(table.storage().keyspace().name()))
+            all.add(
+                    "some partitions have places of their own, which capstan directory reset removes");
         if (all.isEmpty()) return;
-        throw SqlErrors.of(SqlState.FEATURE_NOT_SUPPORTED, "cannot convert table \"%s\" because of %s", table.name(), String.join("; ", all))
-            .withDetail("The new policy cannot keep what is named here. The table is unchanged.")
-            .withHint("Drop or change each of them, and run the statement again.");
+        throw SqlErrors.of(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "cannot convert table \"%s\": %s",
+                        table.name(),
+                        String.join("; ", all))
+                .withHint("Drop or change each of them, and run the statement again.");
     }
 
     private Optional<String> ofIndex(IndexDefinition index) {
         Keyspace keyspace = target.keyspace();
-        if (!index.isValid()) return Optional.of(named("invalid index", index.name()));
+        if (!index.isValid()) return Optional.of(named("index", index.name()) + " is invalid");
+        if (keyspace.hasCells()) return Optional.empty();
         if (index.isCheckedLater() && !(keyspace.ordered() && keyspace.transactional()))
-            return Optional.of(named(index.isExclusion() ? "exclusion constraint" : "deferrable key", index.name()));
+            return Optional.of(
+                    named(
+                                    index.isExclusion() ? "exclusion constraint" : "deferrable key",
+                                    index.name())
+                            + " needs a range table with transactions");
         if (keyspace.transactional() || index.isPrimary()) return Optional.empty();
-        if (index.isUnique()) return Optional.of(named(index.isConstraint() ? "unique constraint" : "unique index", index.name()));
-        return Optional.of(named("index", index.name()));
+        if (index.isUnique())
+            return Optional.of(
+                    named(index.isConstraint() ? "unique constraint" : "unique index", index.name())
+                            + NEEDS_TRANSACTIONS);
+        return Optional.of(
+                named("index", index.name()) + " needs transactions, or rows that merge by column");
     }
 
-    private void addThoseThatNeedTransactions(List<String> all) {
+    private List<String> usersOfTransactions() {
+        List<String> all = new ArrayList<>();
         SqlCatalog catalog = edit.catalog();
-        if (table.declaredPrimaryKey().isEmpty()) all.add("its lack of a primary key");
+
         table.foreignKeys().forEach(key -> all.add(named("foreign key", key.name())));
         for (SqlCatalog.Reference from : catalog.referencesTo(table.oid()))
-            if (from.child().oid() != table.oid()) all.add(named("foreign key", from.key().name()) + named(" of table", from.child().name()));
+            if (from.child().oid() != table.oid())
+                all.add(
+                        named("foreign key", from.key().name())
+                                + named(" of table", from.child().name()));
         if (table.isPartitioned()) all.add("its PARTITION BY");
-        table.traits().parentOids().forEach(oid -> all.add(named("its parent", catalog.table(oid).name())));
+        table.traits()
+                .parentOids()
+                .forEach(oid -> all.add(named("its parent", catalog.table(oid).name())));
         catalog.children(table.oid()).forEach(child -> all.add(named("its child", child.name())));
-        catalog.childrenOf(TriggerDefinition.class, table.oid()).forEach(trigger -> all.add(named("trigger", trigger.name())));
+        if (!target.keyspace().hasCells())
+            catalog.childrenOf(TriggerDefinition.class, table.oid())
+                    .forEach(trigger -> all.add(named("trigger", trigger.name())));
+        return all;
     }
 
     void warnOfLosses() {
         Keyspace from = table.storage().keyspace();
         Keyspace to = target.keyspace();
         if (from.conditional() && !to.conditional())
-            warn("two inserts of one key can both succeed, and checks of a version column no longer protect against a concurrent update");
+            warn(
+                    "two inserts of one key can both succeed, and checks of a version column no longer protect against a concurrent update");
         if (from.transactional() && !to.transactional())
-            warn("its writes are no longer isolated; row locks, and writes above READ COMMITTED, are refused");
+            warn(
+                    "its writes are no longer isolated; row locks, and writes above READ COMMITTED, are refused");
+        for (int column : MergedColumns.of(table.withStorage(target)).sets())
+            if (!MergedColumns.of(table).sets().contains(column))
+                warn(
+                        named("the arrays in", table.column(column).name())
+                                + " lose their order and their duplicates");
         if (hasTtl(target)) warn("its rows expire as if they were written now");
-else if (hasTtl(table.storage())) warn("its rows no longer expire");
-if (from.ordered() && !to.ordered())
-            warn("its rows are no longer stored in order, so a query for a range of keys reads all of them");
+        else if (hasTtl(table.storage())) warn("its rows no longer expire");
+        if (from.ordered() && !to.ordered())
+            warn(
+                    "its rows are no longer stored in order, so a query for a range of keys reads all of them");
     }
 
-    private static boolean hasTtl(TableStorage storage) { return TableOptions.of(storage.options()).ofPolicy().containsKey("ttl"); }
+    private static boolean hasTtl(TableStorage storage) {
+        return TableOptions.of(storage.options()).ofPolicy().containsKey("ttl");
+    }
 
-private void warn(String text) {
+    private void warn(String text) {
         edit.notice(Notice.warning(SqlState.WARNING, named("table", table.name()) + ": " + text));
     }
 
-    private static String named(String kind, String name) { return kind + " \"" + name + "\""; }
+    private static String named(String kind, String name) {
+        return kind + " \"" + name + "\"";
+    }
 }

@@ -53,11 +53,12 @@ public final class DdlStatements {
     public static String run(
             Ddl statement, WriteContext context, SessionAccess access, Consumer<Notice> notices) {
         SqlTransaction transaction = context.transaction();
-        
+
         return transaction
                 .schema()
                 .runSchemaStatement(
-                        admitsOthers(statement), () ->
+                        admitsOthers(statement),
+                        () ->
                                 new TemporaryEdits(statement, context, access, notices)
                                         .run(edit ->
                                                 transaction

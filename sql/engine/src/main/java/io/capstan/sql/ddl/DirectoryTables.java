@@ -59,18 +59,18 @@ record DirectoryTables(SchemaEdit edit) {
     }
 
     /// For an existing table that is converted, and has these options afterwards.
-TableStorage createStorage(TableDefinition table) {
- var partitions = new TablePartitions(table);
- requireSupportedType(partitions);
- return createStorage(partitions, true);
-}
+    TableStorage createStorage(TableDefinition table) {
+        var partitions = new TablePartitions(table);
+        requireSupportedType(partitions);
+        return createStorage(partitions, true);
+    }
 
-private void relocate(TablePartitions partitions, boolean isNew) {
- TableDefinition moved = partitions.table().withStorage(createStorage(partitions, isNew));
- edit.put(isNew ? edit.withNewStorage(moved) : moved);
-}
+    private void relocate(TablePartitions partitions, boolean isNew) {
+        TableDefinition moved = partitions.table().withStorage(createStorage(partitions, isNew));
+        edit.put(isNew ? edit.withNewStorage(moved) : moved);
+    }
 
-private TableStorage createStorage(TablePartitions partitions, boolean isNew) {
+    private TableStorage createStorage(TablePartitions partitions, boolean isNew) {
         TableDefinition table = partitions.table();
         TableStorage storage = table.storage();
         String from = storage.keyspace().name();
@@ -111,7 +111,7 @@ private TableStorage createStorage(TablePartitions partitions, boolean isNew) {
                                         "table \""
                                                 + table.name()
                                                 + "\" has no partitions until it has a primary key")));
-return new TableStorage(keyspace, storage.id(), storage.options()).withPlacement(placement);
+        return new TableStorage(keyspace, storage.id(), storage.options()).withPlacement(placement);
     }
 
     /// The rows would silently leave the places that their partitions were given.

@@ -1,10 +1,10 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.core.policy.Frontend;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
+import io.capstan.core.policy.Frontend;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
@@ -13,6 +13,7 @@ import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
@@ -30,10 +31,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// ALTER TABLE SET (...) of a policy or placement, and RESET of a placement. A table with a
-/// keyspace of its own changes that keyspace online. If it shares its keyspace, or needs another kind, it gets a
-/// [TableConversion].
+/// keyspace of its own changes that keyspace online. If it shares its keyspace, or needs another
+/// kind, it gets a [TableConversion].
 record PolicyAlteration(SchemaEdit edit) {
-    static final String UNSET = "none";
+
     private static final String PARTITIONING = "partitioning";
 
     /// Whether the statement does nothing but set or reset options, and one of them is for this
@@ -52,19 +53,29 @@ record PolicyAlteration(SchemaEdit edit) {
         return options.stream().anyMatch(option -> protocols.optionNames().contains(option.name()));
     }
 
+    /// Also true for counters and sets.
     static boolean concernsPlacement(List<Option> options) {
-        return options.stream().map(Option::name).anyMatch(TableStorage::isPlacementOption);
+        return options.stream().map(Option::name).anyMatch(PolicyAlteration::canReset);
+    }
+
+    private static boolean canReset(String option) {
+        return TableStorage.isPlacementOption(option) || MergedColumns.isOption(option);
+    }
+
+    /// The value that removes the option. A column may be called `none`.
+    static String unset(String option) {
+        return MergedColumns.isOption(option) ? "" : "none";
     }
 
     void run(Ddl.AlterTable alter) {
         if (edit.context().names().find(alter.name()).orElse(null)
                 instanceof TableDefinition table) {
             if (table.storage().isTemporary()) throw TemporaryEdits.noPolicy();
-if (!table.storage().isKeyValueTable()) {
- edit.requireRightToChange(table);
- edit.change().reserve(table);
-}
-List<String> written = applyStorageOptions(table, alter.actions().getFirst());
+            if (!table.storage().isKeyValueTable()) {
+                edit.requireRightToChange(table);
+                edit.change().reserve(table);
+            }
+            List<String> written = applyStorageOptions(table, alter.actions().getFirst());
             alter(table.storage().isKeyValueTable() ? table : edit.table(table.oid()), written);
         } else if (edit.relation(alter.name(), alter.ifExists()).isPresent()) {
             throw SchemaEdit.wrongKind(alter.name(), Ddl.ObjectKind.TABLE);
@@ -82,40 +93,51 @@ List<String> written = applyStorageOptions(table, alter.actions().getFirst());
         if (stored) new StorageOptions(edit).reset(table.oid(), reset);
         return reset.stream()
                 .map(Option::name)
-                .filter(TableStorage::isPlacementOption)
+                .filter(PolicyAlteration::canReset)
                 .distinct()
-                .map(name -> name + "=" + UNSET)
+                .map(name -> name + "=" + unset(name))
                 .toList();
     }
 
     private void alter(TableDefinition table, List<String> written) {
         TableStorage storage = table.storage();
-        
+
         String name = storage.keyspace().name();
         TableOptions given = TableOptions.of(written);
-TablePolicy from = store().policy(name);
-if (!storage.isKeyValueTable()) {
- var target = new ConversionTarget(edit, table, presentOptions(storage, from), asMap(written));
- if (target.isNeeded()) {
-  TableConversion.run(edit, table, target.create(() -> showCard("old " + table.name(), from, "")));
-  return;
- }
-}
-alterWithinKind(table, written, withoutDirectory(table, given), from);
-}
+        TablePolicy from = store().policy(name);
+        if (!storage.isKeyValueTable()) {
+            var target =
+                    new ConversionTarget(
+                            edit, table, presentOptions(storage, from), asMap(written));
+            if (target.isNeeded()) {
+                TableConversion.run(
+                        edit,
+                        table,
+                        target.create(() -> showCard("old " + table.name(), from, "")));
+                return;
+            }
+        } else if (asMap(written).keySet().stream().anyMatch(MergedColumns::isOption)) {
+            throw SqlException.unsupported("a counter or set in a key-value table");
+        }
+        alterWithinKind(table, written, withoutDirectory(table, given), from);
+    }
 
-/// With what `capstan table alter` has changed. Fewer replicas than the default only mean that
-/// nodes are missing.
-private Map<String, String> presentOptions(TableStorage storage, TablePolicy policy) {
- List<String> placed = storage.withPlacement(store().shards().placement(storage.keyspace().name())).options();
- Map<String, String> options = asMap(options(placed, List.of(), policy));
- if (!asMap(placed).containsKey("replicas") && policy.replicas() < TablePolicy.DEFAULT.replicas()) options.remove("replicas");
- return options;
-}
+    /// With what `capstan table alter` has changed. Fewer replicas than the default only mean that
+    /// nodes are missing.
+    private Map<String, String> presentOptions(TableStorage storage, TablePolicy policy) {
+        List<String> placed =
+                storage.withPlacement(store().shards().placement(storage.keyspace().name()))
+                        .options();
+        Map<String, String> options = asMap(options(placed, List.of(), policy));
+        if (!asMap(placed).containsKey("replicas")
+                && policy.replicas() < TablePolicy.DEFAULT.replicas()) options.remove("replicas");
+        return options;
+    }
 
-private void alterWithinKind(TableDefinition table, List<String> written, TableOptions changes, TablePolicy from) {
-TableStorage storage = table.storage();
-String name = storage.keyspace().name();
+    private void alterWithinKind(
+            TableDefinition table, List<String> written, TableOptions changes, TablePolicy from) {
+        TableStorage storage = table.storage();
+        String name = storage.keyspace().name();
         PolicyCheck.Accepted accepted =
                 TableOptions.require(edit.protocols().alter(from, changes.ofPolicy()));
         TablePolicy to = accepted.policy();
@@ -137,10 +159,16 @@ String name = storage.keyspace().name();
                             : createKeyspace(to, placement);
         }
         if (!storage.isKeyValueTable()) {
-TableStorage altered = new TableStorage(keyspace, storage.id(), options(storage.options(), written, to)).withPlacement(KeyspaceNames.isShared(keyspace.name()) ? Placement.NONE : placement);
-if (keyspace.equals(storage.keyspace())) edit.put(table.withStorage(altered));
-else TableConversion.run(edit, table, altered);
-}
+            TableStorage altered =
+                    new TableStorage(
+                                    keyspace, storage.id(), options(storage.options(), written, to))
+                            .withPlacement(
+                                    KeyspaceNames.isShared(keyspace.name())
+                                            ? Placement.NONE
+                                            : placement);
+            if (keyspace.equals(storage.keyspace())) edit.put(table.withStorage(altered));
+            else TableConversion.run(edit, table, altered);
+        }
         if (!to.equals(from)) {
             showCard("old " + table.name(), from, "");
             showCard("new " + table.name(), to, placement.isNone() ? "" : placementLines(keyspace));
@@ -149,15 +177,16 @@ else TableConversion.run(edit, table, altered);
         }
     }
 
-/// The policy of a directory table is that of a range table.
-private static TableOptions withoutDirectory(TableDefinition table, TableOptions changes) {
-boolean wanted = DirectoryOptions.namesDirectory(changes.ofPolicy());
-if (wanted && table.storage().isKeyValueTable())
+    /// The policy of a directory table is that of a range table, and cells have their own options.
+    private static TableOptions withoutDirectory(TableDefinition table, TableOptions changes) {
+        boolean wanted = DirectoryOptions.namesDirectory(changes.ofPolicy());
+        if (wanted && table.storage().isKeyValueTable())
             throw SqlException.unsupported(
                             "this change of the partitioning of \"" + table.name() + "\"")
                     .withHint("Create a new table, and copy the rows.");
         Map<String, String> rest = new TreeMap<>(changes.ofPolicy());
-        if (wanted) rest.remove(PARTITIONING);
+        if (wanted || table.hasCells()) rest.remove(PARTITIONING);
+        if (table.hasCells()) rest.remove("conflict", "lww");
         return new TableOptions(rest, changes.ofPlacement());
     }
 
@@ -209,8 +238,9 @@ if (wanted && table.storage().isKeyValueTable())
     /// that `capstan table alter` has changed. A default may follow another option only when the
     /// table is created, so those that the change would move are named too.
     private List<String> options(List<String> before, List<String> written, TablePolicy policy) {
-Map<String, String> options = asMap(before);
-options.putAll(asMap(written));
+        Map<String, String> options = asMap(before);
+        options.putAll(asMap(written));
+        options.values().removeIf(String::isEmpty);
         nameDifferences(options, before, policy);
         nameDifferences(options, asText(options), policy);
         return asText(options);
@@ -231,12 +261,14 @@ options.putAll(asMap(written));
     }
 
     private static Map<String, String> asMap(List<String> texts) {
- Map<String, String> options = new LinkedHashMap<>();
- texts.stream().map(option -> option.split("=", 2)).forEach(parts -> options.put(parts[0], parts[1]));
- return options;
-}
+        Map<String, String> options = new LinkedHashMap<>();
+        texts.stream()
+                .map(option -> option.split("=", 2))
+                .forEach(parts -> options.put(parts[0], parts[1]));
+        return options;
+    }
 
-static List<String> asText(Map<String, String> options) {
+    static List<String> asText(Map<String, String> options) {
         return options.entrySet().stream().map(Map.Entry::toString).toList();
     }
 
@@ -249,7 +281,9 @@ static List<String> asText(Map<String, String> options) {
                 instanceof ParseResult.Value<Guarantees>(Guarantees guarantees))
             edit.notice(
                     Notice.of(
-                            Frontend.SQL.card(guarantees).format(title) + GuaranteeCard.systemGroupLine(guarantees, store().systemVoters())
+                            Frontend.SQL.card(guarantees).format(title)
+                                    + GuaranteeCard.systemGroupLine(
+                                            guarantees, store().systemVoters())
                                     + moreLines));
     }
 

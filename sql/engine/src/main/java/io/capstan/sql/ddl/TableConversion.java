@@ -1,23 +1,24 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.table.write.CommandProgress;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.shard.KeyRange;
-import io.capstan.sql.store.KvConversions;
-import io.capstan.sql.store.KvCursor;
-import io.capstan.sql.store.KvDatabase;
-import io.capstan.sql.store.KvScan;
-import java.util.List;
 import io.capstan.sql.error.Notice;
-import java.util.Optional;
-import io.capstan.sql.table.write.RowCopier;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.table.write.TableBuilder;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
-import io.capstan.sql.table.transaction.TableSwitch;
+import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvConversions.Change;
+import io.capstan.sql.store.KvCursor;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.table.transaction.TableSwitch;
+import io.capstan.sql.table.write.CommandProgress;
+import io.capstan.sql.table.write.RowCopier;
+import io.capstan.sql.table.write.TableBuilder;
+import java.util.List;
+import java.util.Optional;
 
 /// Moves the rows of a table to another keyspace while its writers go on. It copies them from a
 /// feed, catches up in rounds, and stops the writers only for the last one.
@@ -29,6 +30,7 @@ final class TableConversion {
     private static final long SHORT_ROUND_MICROS = 250_000;
 
     private static final long NOTICE_INTERVAL_MICROS = 10_000_000;
+    private static final long RETRY_MILLIS = 250;
 
     private final SchemaEdit edit;
     private final TableDefinition source;
@@ -47,7 +49,9 @@ final class TableConversion {
         this.target = target;
         store = edit.database().store();
         progress = edit.context().progress();
-        users = new TableSwitch(edit.context().transaction(), edit.change(), source, this::showWait);
+        users =
+                new TableSwitch(
+                        edit.context().transaction(), edit.change(), source, this::showWait);
         copier = new RowCopier(edit.context(), source, target);
         lastNoticeMicros = edit.database().unixMicros();
     }
@@ -62,14 +66,24 @@ final class TableConversion {
         TableDefinition target = edit.withNewStorage(table.withStorage(storage));
         edit.change().recordAsGarbage(target.storageIds());
         edit.change().forbidLoading(target.storageIds());
-        var _ = edit.context().progress().show("ALTER TABLE", table.oid(), 0, new TableConversion(edit, table, target)::convert);
+        var _ =
+                edit.context()
+                        .progress()
+                        .show(
+                                "ALTER TABLE",
+                                table.oid(),
+                                0,
+                                new TableConversion(edit, table, target)::convert);
     }
 
     /// No feed has what earlier statements of the same message have done.
     private static void rewrite(SchemaEdit edit, TableDefinition table, TableStorage storage) {
         if (!table.storage().keyspace().transactional())
-            throw SqlErrors.of(SqlState.ACTIVE_SQL_TRANSACTION, "cannot convert table \"%s\" in a transaction that has used it", table.name())
-                .withHint("Send ALTER TABLE in a message of its own.");
+            throw SqlErrors.of(
+                            SqlState.ACTIVE_SQL_TRANSACTION,
+                            "cannot convert table \"%s\" in a transaction that has used it",
+                            table.name())
+                    .withHint("Send ALTER TABLE in a message of its own.");
         TableDefinition moved = table.withStorage(storage);
         edit.put(storage.isDirectory() ? edit.withNewStorage(moved) : moved);
         new StorageUpdate(edit).run();
@@ -78,9 +92,14 @@ final class TableConversion {
     private long convert() {
         try {
             users.begin();
-            edit.asOwnerOf(source, store.conversions().canFollow(keyspace()) ? this::copyOnline : this::copyWhileWritersWait);
+            edit.asOwnerOf(
+                    source,
+                    store.conversions().canFollow(keyspace())
+                            ? this::copyOnline
+                            : this::copyWhileWritersWait);
             edit.put(target);
             new DirectoryTables(edit).update(edit.catalogOfStorage());
+            new AvailableTables(edit).update(edit.catalogOfStorage());
             edit.markStorageCurrent();
             users.stopReaders();
             edit.context().transaction().advanceSnapshot();
@@ -92,7 +111,8 @@ final class TableConversion {
     }
 
     private void copyOnline() {
-        try (KvConversions.Changes changes = store.conversions().follow(keyspace(), copier.sourceKeys())) {
+        try (KvConversions.Changes changes =
+                store.conversions().follow(keyspace(), copier.sourceKeys())) {
             beginScan();
             do {
                 catchUp(changes);
@@ -104,13 +124,14 @@ final class TableConversion {
     }
 
     private void beginScan() {
-        progress.beginPhase("converting: scanning table", TableBuilder.estimatedRows(edit.context(), source));
+        progress.beginPhase(
+                "converting: scanning table", TableBuilder.estimatedRows(edit.context(), source));
     }
 
     private void catchUp(KvConversions.Changes changes) {
         for (long beforeMicros = Long.MAX_VALUE; ; ) {
             long startMicros = edit.database().unixMicros();
-            changes.catchUp(this::copy, this::idle);
+            changes.catchUp(this::copyPatiently, this::idle);
             long micros = edit.database().unixMicros() - startMicros;
             if (micros < SHORT_ROUND_MICROS || micros >= beforeMicros) return;
             beforeMicros = micros;
@@ -119,13 +140,48 @@ final class TableConversion {
     }
 
     private void copyWhileWritersWait() {
-        edit.notice(Notice.of("table \"" + source.name() + "\" has no feed, so its writers wait while its rows are copied"));
+        edit.notice(
+                Notice.of(
+                        "table \""
+                                + source.name()
+                                + "\" has no feed, so its writers wait while its rows are copied"));
         while (!users.stopWriters()) edit.database().waitLimit().check();
         beginScan();
         KeyRange keys = copier.sourceKeys();
-        Consistency level = source.storage().keyspace().transactional() ? Consistency.LINEARIZABLE : null;
-        new KvCursor(scan -> store.scan(scan, level), new KvScan(keyspace(), keys.from(), keys.until(), KvCursor.MAX_PAGE_ROWS, null))
-            .forEachPage(page -> copy(page.stream().map(row -> new Change(row.key(), row.value(), true)).toList()));
+        Consistency level =
+                source.storage().keyspace().transactional() ? Consistency.LINEARIZABLE : null;
+        new KvCursor(
+                        scan -> store.scan(scan, level),
+                        new KvScan(
+                                keyspace(),
+                                keys.from(),
+                                keys.until(),
+                                KvCursor.MAX_PAGE_ROWS,
+                                null))
+                .forEachPage(page ->
+                        copy(
+                                page.stream()
+                                        .map(row -> new Change(row.key(), row.value(), true))
+                                        .toList()));
+    }
+
+    /// Only cells have timestamps by which a write that arrives late does no harm.
+    private void copyPatiently(List<Change> changes) {
+        while (true) {
+            try {
+                copy(changes);
+                return;
+            } catch (KvException failure) {
+                if (!target.hasCells()
+                        || !(failure.isOverload()
+                                || failure.kind() == KvException.Kind.UNAVAILABLE)) throw failure;
+                if (!failure.isOverload())
+                    showWait(
+                            "all replicas of the new storage; capstan status shows which node is away");
+            }
+            store.conversions().pause(RETRY_MILLIS);
+            keepAlive(0);
+        }
     }
 
     private void copy(List<Change> changes) {
@@ -154,12 +210,16 @@ final class TableConversion {
         awaited = what;
     }
 
-    private boolean isNoticeDue() { return edit.database().unixMicros() - lastNoticeMicros > NOTICE_INTERVAL_MICROS; }
+    private boolean isNoticeDue() {
+        return edit.database().unixMicros() - lastNoticeMicros > NOTICE_INTERVAL_MICROS;
+    }
 
     private void notice(String text) {
         lastNoticeMicros = edit.database().unixMicros();
         edit.notice(Notice.of("converting \"" + source.name() + "\": " + text));
     }
 
-    private String keyspace() { return source.storage().keyspace().name(); }
+    private String keyspace() {
+        return source.storage().keyspace().name();
+    }
 }

@@ -1,7 +1,5 @@
 package io.capstan.sql.session;
 
-import java.util.function.Supplier;
-import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.SessionRoles;
@@ -28,30 +26,34 @@ import io.capstan.sql.table.statistics.StatisticsCache;
 import io.capstan.sql.table.transaction.CatalogCache;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.IndexFilling;
+import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.StorageCleaner;
 import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
-/// The SQL engine of one node. Its sessions share only caches and the values of sequences, and many threads may
-/// call it at once.
+/// The SQL engine of one node. Its sessions share only caches and the values of sequences, and many
+/// threads may call it at once.
 public final class Engine {
     private final Environment environment;
     private final long startMicros;
-private final SequenceBlocks blocks;
+    private final SequenceBlocks blocks;
     private final CatalogCache catalogs = new CatalogCache();
     private final StoredRoles storedRoles = new StoredRoles();
     private final StatisticsCache statistics = new StatisticsCache();
     private final AutoAnalyzer analyzer = new AutoAnalyzer(statistics);
 
     /// For threads that take turns, as in a simulation.
-public Engine(Environment environment) { this(environment, Supplier::get); }
+    public Engine(Environment environment) {
+        this(environment, Supplier::get);
+    }
 
-public Engine(Environment environment, SequenceBlocks.Mutex mutex) {
+    public Engine(Environment environment, SequenceBlocks.Mutex mutex) {
         this.environment = environment;
-this.blocks = new SequenceBlocks(mutex, environment::randomLong);
+        this.blocks = new SequenceBlocks(mutex, environment::randomLong);
         this.startMicros = environment.unixMicros();
     }
 
@@ -91,7 +93,9 @@ this.blocks = new SequenceBlocks(mutex, environment::randomLong);
                         deadline,
                         roles,
                         activity,
-                        directory, blocks, startMicros);
+                        directory,
+                        blocks,
+                        startMicros);
         var defaults = new ConnectionDefaults(context);
         StoreErrors.run(() -> defaults.load(keyspaces));
         StoreErrors.run(() -> new RoleCommands(context).requireFreeConnection());
@@ -147,10 +151,19 @@ this.blocks = new SequenceBlocks(mutex, environment::randomLong);
     }
 
     public NodeRefresh newRefresh(KvDatabase store) {
- return new NodeRefresh(store, blocks, name -> new Database(store, name, catalogs, new Database.LockTimeout(NodeRefresh.INTERVAL.toMillis()), environment::unixMicros));
-}
+        return new NodeRefresh(
+                store,
+                blocks,
+                name ->
+                        new Database(
+                                store,
+                                name,
+                                catalogs,
+                                new Database.LockTimeout(NodeRefresh.INTERVAL.toMillis()),
+                                environment::unixMicros));
+    }
 
-private List<Database> databases(KvDatabase store, WaitLimit limit) {
+    private List<Database> databases(KvDatabase store, WaitLimit limit) {
         return KeyspaceNames.databases(store.keyspacesAtHand()).stream()
                 .map(name -> new Database(store, name, catalogs, limit, environment::unixMicros))
                 .toList();

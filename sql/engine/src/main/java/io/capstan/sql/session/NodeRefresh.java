@@ -1,20 +1,20 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.consistency.Consistency;
-import io.capstan.sql.table.transaction.Database;
-import java.time.Duration;
-import java.util.function.Function;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
-import java.util.List;
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.LocalSequences;
-import io.capstan.core.wire.MalformedDataException;
-import io.capstan.sql.error.Notice;
 import io.capstan.sql.table.transaction.SequenceBlocks;
-import io.capstan.sql.error.SqlException;
-import io.capstan.sql.error.SqlState;
 import io.capstan.sql.table.transaction.TableSwitch;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
 
 /// Keeps a node ready to be cut off: it has each database's catalog, and values of the sequences.
 /// It also ends the fences of conversions whose nodes have died.
@@ -39,12 +39,17 @@ public final class NodeRefresh {
 
     /// For one thread. What fails is left to a later round.
     public void runRound() {
-        attempt(() -> store.conversions().stalledFences().forEach(keyspace -> attempt(() -> endFence(keyspace))));
+        attempt(() ->
+                store.conversions()
+                        .stalledFences()
+                        .forEach(keyspace -> attempt(() -> endFence(keyspace))));
         boolean visitsAll = --roundsUntilListing <= 0;
         if (visitsAll) attempt(this::listDatabases);
         for (String name : names) {
             Database database = databases.apply(name);
-            if (visitsAll || database.cachedCatalog().tables().stream().anyMatch(LocalSequences::worksAlone))
+            if (visitsAll
+                    || database.cachedCatalog().tables().stream()
+                            .anyMatch(LocalSequences::worksAlone))
                 attempt(() -> {
                     database.refreshCatalog(Consistency.EVENTUAL);
                     blocks.refill(database);
@@ -59,19 +64,23 @@ public final class NodeRefresh {
     }
 
     private void endFence(String keyspace) {
-        KeyspaceNames.databaseOf(keyspace).ifPresent(name -> TableSwitch.endAbandoned(databases.apply(name), keyspace));
+        KeyspaceNames.databaseOf(keyspace)
+                .ifPresent(name -> TableSwitch.endAbandoned(databases.apply(name), keyspace));
     }
 
     /// Follows what another node has just changed. Any thread may call it. Returns whether it has.
     public boolean follow(String name) {
-        Runnable work = () -> {
-            Database database = databases.apply(name);
-            database.refreshCatalog(Consistency.LINEARIZABLE);
-            blocks.discardVoid(database);
-            blocks.refill(database);
-        };
-        // The first attempt may only find that the database was dropped and created again.
-        return KeyspaceNames.isValidDatabaseName(name) && (attempt(work) || attempt(work));
+        Runnable work =
+                () -> {
+                    Database database = databases.apply(name);
+                    database.refreshCatalog(Consistency.LINEARIZABLE);
+                    blocks.discardVoid(database);
+                    blocks.refill(database);
+                };
+        if (!KeyspaceNames.isValidDatabaseName(name)) return false;
+        if (attempt(work)) return true;
+        // The first attempt may only have found that the database was dropped and created again.
+        return attempt(work);
     }
 
     /// Makes all nodes that answer follow a committed change. This one goes first, so that its
@@ -79,10 +88,20 @@ public final class NodeRefresh {
     static void announce(SessionContext context, LocalSequences.Change change) {
         if (change == LocalSequences.Change.NONE) return;
         attempt(context.sequences()::refillNode);
-        attempt(() -> context.directory().refreshOthers(context.database().name(), context.deadline(), problem -> {
-            if (change == LocalSequences.Change.VOIDS_VALUES)
-                context.settings().notice(Notice.warning(SqlState.WARNING, problem + "; until it learns of this change, it gives out the values that it has reserved of the sequence"));
-        }));
+        attempt(() ->
+                context.directory()
+                        .refreshOthers(
+                                context.database().name(),
+                                context.deadline(),
+                                problem -> {
+                                    if (change == LocalSequences.Change.VOIDS_VALUES)
+                                        context.settings()
+                                                .notice(
+                                                        Notice.warning(
+                                                                SqlState.WARNING,
+                                                                problem
+                                                                        + "; until it learns of this change, it gives out the values that it has reserved of the sequence"));
+                                }));
     }
 
     private static boolean attempt(Runnable work) {

@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
@@ -36,6 +35,7 @@ import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StatementView;
@@ -100,7 +100,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
             SessionRoles roles,
             SessionActivity activity,
             SessionDirectory directory,
-            SequenceBlocks blocks, long nodeStartMicros) {
+            SequenceBlocks blocks,
+            long nodeStartMicros) {
         this.nodeStartMicros = nodeStartMicros;
         this.activity = activity;
         this.directory = directory;

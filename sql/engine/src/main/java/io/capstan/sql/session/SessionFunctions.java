@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.table.transaction.LocalSequences;
 import io.capstan.sql.builtin.BuiltIns;
 import io.capstan.sql.builtin.CitextFunctions;
 import io.capstan.sql.error.SqlErrors;
@@ -17,6 +16,7 @@ import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.system.SystemFunctions;
+import io.capstan.sql.table.transaction.LocalSequences;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.time.DateTimes;
 import java.util.ArrayList;
@@ -130,9 +130,10 @@ final class SessionFunctions {
     private static long setValue(Arguments call, boolean called) {
         if (!SchemaDefinition.isTemporary(call.int8(0))) context(call).requireReadWrite("setval()");
         SessionContext context = context(call);
-SequenceDefinition sequence = sequence(call, "w");
-context.sequences().set(sequence, new SequenceCounter(call.int8(1), called));
-if (context.sequences().isLocal(sequence)) NodeRefresh.announce(context, LocalSequences.Change.VOIDS_VALUES);
+        SequenceDefinition sequence = sequence(call, "w");
+        context.sequences().set(sequence, new SequenceCounter(call.int8(1), called));
+        if (context.sequences().isLocal(sequence))
+            NodeRefresh.announce(context, LocalSequences.Change.VOIDS_VALUES);
         return call.int8(1);
     }
 

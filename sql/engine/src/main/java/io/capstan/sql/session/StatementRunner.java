@@ -111,8 +111,8 @@ final class StatementRunner {
                 var _ = run(Mode.ONE_OF_SEVERAL, this::runDeferredChecks);
             }
             state.commit();
-NodeRefresh.announce(context, context.database().takeChange());
-} catch (RuntimeException failure) {
+            NodeRefresh.announce(context, context.database().takeChange());
+        } catch (RuntimeException failure) {
             state.rollback();
             throw failure;
         }
@@ -122,7 +122,7 @@ NodeRefresh.announce(context, context.database().takeChange());
     void commitWithinStatement() {
         if (!state.deferredChecks().isEmpty()) runDeferredChecks();
         state.commit();
-NodeRefresh.announce(context, context.database().takeChange());
+        NodeRefresh.announce(context, context.database().takeChange());
     }
 
     private StatementResult runDeferredChecks() {

@@ -126,9 +126,11 @@ public final class TestDatabase {
                 });
     }
 
-    public void refreshNode() { engine.newRefresh(store).runRound(); }
+    public void refreshNode() {
+        engine.newRefresh(store).runRound();
+    }
 
-public SqlSession session() {
+    public SqlSession session() {
         return session;
     }
 

@@ -83,9 +83,6 @@ public final class MemoryConversions implements KvConversions {
             public Optional<String> obstacle() {
                 return Optional.empty();
             }
-
-@Override
-public void pause(long millis) {}
         };
     }
 
@@ -93,4 +90,7 @@ public void pause(long millis) {}
     public List<String> stalledFences() {
         return stages.keySet().stream().filter(name -> fence(name).stage().isRunning()).toList();
     }
+
+    @Override
+    public void pause(long millis) {}
 }

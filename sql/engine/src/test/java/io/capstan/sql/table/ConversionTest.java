@@ -2,9 +2,9 @@ package io.capstan.sql.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 import io.capstan.sql.session.TestDatabase;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConversionTest {
@@ -12,42 +12,61 @@ class ConversionTest {
     private final TestDatabase writer = db.connect();
 
     private void afterCopiedRows(String... statements) {
-        for (String sql : statements) db.store().conversions().afterRows.add(() -> writer.execute(sql));
+        for (String sql : statements)
+            db.store().conversions().afterRows.add(() -> writer.execute(sql));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"replicas = 5", "shards = 4", "partitioning = 'directory'", "placement = 'region=eu'"})
+    @ValueSource(
+            strings = {
+                "replicas = 5",
+                "shards = 4",
+                "partitioning = 'directory'",
+                "placement = 'region=eu'"
+            })
     void writesDuringTheCopyReachTheRowsAndTheirIndexes(String options) {
-        db.execute("CREATE TABLE t (id int PRIMARY KEY, name text UNIQUE, n int); CREATE INDEX ON t (n)");
+        db.execute(
+                "CREATE TABLE t (id int PRIMARY KEY, name text UNIQUE, n int); CREATE INDEX ON t (n)");
         db.execute("INSERT INTO t VALUES (1, 'a', 1), (2, 'b', 2), (3, 'c', 3)");
-        afterCopiedRows("UPDATE t SET name = 'x', n = 9 WHERE id = 1; UPDATE t SET name = 'a' WHERE id = 3", "DELETE FROM t WHERE id = 2", "INSERT INTO t VALUES (0, 'b', 2)");
+        afterCopiedRows(
+                "UPDATE t SET name = 'x', n = 9 WHERE id = 1; UPDATE t SET name = 'a' WHERE id = 3",
+                "DELETE FROM t WHERE id = 2",
+                "INSERT INTO t VALUES (0, 'b', 2)");
 
         db.execute("ALTER TABLE t SET (" + options + ")");
 
-        assertThat(writer.rows("SELECT * FROM t ORDER BY id")).containsExactly("0|b|2", "1|x|9", "3|a|3");
+        assertThat(writer.rows("SELECT * FROM t ORDER BY id"))
+                .containsExactly("0|b|2", "1|x|9", "3|a|3");
         assertThat(writer.rows("CHECK TABLE t")).isEmpty();
     }
 
     @Test
     void oneErrorNamesAllThatStandsInTheWay() {
-        db.execute("""
-            CREATE TABLE users (id int PRIMARY KEY);
-            CREATE TABLE carts (id int PRIMARY KEY, code text UNIQUE, owner int REFERENCES users);
-            CREATE TABLE lines (cart int REFERENCES carts)
-            """);
+        db.execute(
+                """
+                CREATE TABLE users (id int PRIMARY KEY);
+                CREATE TABLE carts (id int PRIMARY KEY, code text UNIQUE, owner int REFERENCES users);
+                CREATE TABLE lines (cart int REFERENCES carts)
+                """);
 
-        assertThat(db.error("ALTER TABLE carts SET (replication = 'quorum', conflict = 'lww')")).hasMessageContainingAll("carts_code_key", "carts_owner_fkey", "lines_cart_fkey");
+        assertThat(db.error("ALTER TABLE carts SET (replication = 'quorum', conflict = 'lww')"))
+                .hasMessageContainingAll("carts_code_key", "carts_owner_fkey", "lines_cart_fkey");
         assertThat(db.store().keyspaces()).hasSize(1);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"replication = 'quorum', conflict = 'lww'", "replication = 'quorum', conflict = 'lww', conditional = on"})
+    @ValueSource(
+            strings = {
+                "replication = 'quorum', conflict = 'lww'",
+                "replication = 'quorum', conflict = 'lww', conditional = on"
+            })
     void aTableGoesThereAndBackWithWhatDependsOnIt(String options) {
-        db.execute("""
-            CREATE TABLE t (id serial PRIMARY KEY, n int); INSERT INTO t (n) VALUES (1), (2);
-            ALTER TABLE t ADD late int DEFAULT 5; CREATE VIEW v AS SELECT n, late FROM t;
-            CREATE POLICY p ON t USING (n > 1); ALTER TABLE t ENABLE ROW LEVEL SECURITY
-            """);
+        db.execute(
+                """
+                CREATE TABLE t (id serial PRIMARY KEY, n int); INSERT INTO t (n) VALUES (1), (2);
+                ALTER TABLE t ADD late int DEFAULT 5; CREATE VIEW v AS SELECT n, late FROM t;
+                CREATE POLICY p ON t USING (n > 1); ALTER TABLE t ENABLE ROW LEVEL SECURITY
+                """);
         db.execute("CREATE ROLE ada; GRANT SELECT ON t TO ada");
 
         db.execute("ALTER TABLE t SET (" + options + ")");
@@ -64,7 +83,8 @@ class ConversionTest {
     void earlierWritesOfTheSameMessageAreKept() {
         db.execute("CREATE TABLE t (id int PRIMARY KEY)");
 
-        db.execute("INSERT INTO t VALUES (1); ALTER TABLE t SET (shards = 2); INSERT INTO t VALUES (2)");
+        db.execute(
+                "INSERT INTO t VALUES (1); ALTER TABLE t SET (shards = 2); INSERT INTO t VALUES (2)");
 
         assertThat(writer.rows("TABLE t")).containsExactly("1", "2");
     }

@@ -102,7 +102,8 @@ class DirectoryTableTest {
         db.execute("alter table t set (partitioning = 'directory')");
         assertThat(partitionsOfKeys(PartitionFormat.SQL_UUID)).containsExactly(id);
         assertThat(db.store().shards().placement(keyspace())).hasToString("placement=region=eu");
-        assertThat(db.outcome("alter table t set (partitioning = 'range')")).isEqualTo("ALTER TABLE");
+        assertThat(db.outcome("alter table t set (partitioning = 'range')"))
+                .isEqualTo("ALTER TABLE");
     }
 
     @Test

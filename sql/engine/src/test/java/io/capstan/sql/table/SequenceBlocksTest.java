@@ -2,8 +2,8 @@ package io.capstan.sql.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
 import io.capstan.sql.session.TestDatabase;
+import org.junit.jupiter.api.Test;
 
 class SequenceBlocksTest {
     private static final String INSERT = "INSERT INTO carts DEFAULT VALUES RETURNING id";
@@ -12,7 +12,8 @@ class SequenceBlocksTest {
     private final TestDatabase other = node.connect();
 
     private void createCarts(String id) {
-        node.execute("CREATE TABLE carts (id " + id + " PRIMARY KEY) WITH (placement = 'region=eu')");
+        node.execute(
+                "CREATE TABLE carts (id " + id + " PRIMARY KEY) WITH (placement = 'region=eu')");
         other.refreshNode();
     }
 
@@ -27,13 +28,15 @@ class SequenceBlocksTest {
 
     @Test
     void onlyTheSequencesOfSuchTablesAreReserved() {
-        node.execute("""
-            CREATE TABLE orders (id serial); CREATE SEQUENCE orders_seq INCREMENT 50; CREATE SEQUENCE tickets;
-            CREATE SEQUENCE carts_seq; CREATE SEQUENCE pooled INCREMENT 50
-            """);
+        node.execute(
+                """
+                CREATE TABLE orders (id serial); CREATE SEQUENCE orders_seq INCREMENT 50; CREATE SEQUENCE tickets;
+                CREATE SEQUENCE carts_seq; CREATE SEQUENCE pooled INCREMENT 50
+                """);
         createCarts("bigint");
 
-        assertThat(node.rows("SELECT sequencename FROM pg_sequences WHERE last_value > 0")).containsExactlyInAnyOrder("carts_seq", "pooled");
+        assertThat(node.rows("SELECT sequencename FROM pg_sequences WHERE last_value > 0"))
+                .containsExactlyInAnyOrder("carts_seq", "pooled");
     }
 
     @Test

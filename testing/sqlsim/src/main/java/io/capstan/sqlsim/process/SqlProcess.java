@@ -1,6 +1,5 @@
 package io.capstan.sqlsim.process;
 
-import io.capstan.sql.session.NodeRefresh;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.NodeLink;
@@ -22,6 +21,7 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.execution.ScanProgramRunner;
 import io.capstan.sql.session.Engine;
 import io.capstan.sql.session.Environment;
+import io.capstan.sql.session.NodeRefresh;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sqlstore.BatchReplay;
 import io.capstan.sqlstore.ClusterStore;
@@ -63,7 +63,6 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private Optional<SqlSagas> sagas = Optional.empty();
     private int sessions;
     private boolean ended;
-
 
     /// `onFailure` gets what a thread throws. All processes of a cluster agree on `copiesVersions`,
     /// which only matters if its databases split.
@@ -167,15 +166,21 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     }
 
     /// Starts what keeps a real node ready to be cut off.
-public void keepRefreshing() {
- 
- NodeRefresh refresh = engine.newRefresh(store);
- startThread(COPIER_STALL_CHANCE, () -> {
-   while (isAlive()) { refresh.runRound(); runtime.sleep(NodeRefresh.INTERVAL); }
- }, () -> {});
-}
+    public void keepRefreshing() {
 
-/// One run of the background cleaner.
+        NodeRefresh refresh = engine.newRefresh(store);
+        startThread(
+                COPIER_STALL_CHANCE,
+                () -> {
+                    while (isAlive()) {
+                        refresh.runRound();
+                        runtime.sleep(NodeRefresh.INTERVAL);
+                    }
+                },
+                () -> {});
+    }
+
+    /// One run of the background cleaner.
     public void removeUnusedStorage(WaitLimit limit) {
         engine.removeUnusedStorage(store, limit);
     }

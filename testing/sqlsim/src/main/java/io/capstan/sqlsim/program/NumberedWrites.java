@@ -48,11 +48,11 @@ final class NumberedWrites {
     }
 
     boolean mustBeSeen(long number, SqlAudit audit) {
- Acknowledgement heard = acknowledged.get(number);
- return heard != null && audit.mustSee(heard.process(), heard.nanos());
-}
+        Acknowledgement heard = acknowledged.get(number);
+        return heard != null && audit.mustSee(heard.process(), heard.nanos());
+    }
 
-void check(SqlAudit audit, Collection<Long> found) {
+    void check(SqlAudit audit, Collection<Long> found) {
         Set<Long> present = new TreeSet<>();
         for (long number : found) {
             audit.require(

@@ -16,8 +16,10 @@ public interface Program {
     void run(SqlAttempt attempt);
 
     /// Each of them commits by itself before the last audit.
-default List<String> lastStatements() { return List.of(); }
+    default List<String> lastStatements() {
+        return List.of();
+    }
 
-/// Reads its tables and checks its laws.
+    /// Reads its tables and checks its laws.
     void audit(SqlAudit audit);
 }

@@ -25,9 +25,11 @@ public final class SqlAudit {
         attempt.markOnCommit(SqlMark.AUDITED);
     }
 
-    boolean isLinearizable() { return isLinearizable; }
+    boolean isLinearizable() {
+        return isLinearizable;
+    }
 
-/// Whether the snapshot must contain a commit that this process acknowledged at this time.
+    /// Whether the snapshot must contain a commit that this process acknowledged at this time.
     boolean mustSee(SqlProcess process, long acknowledgedNanos) {
         return acknowledgedNanos < startNanos
                 && (isLinearizable || process.equals(attempt.connection().process()));

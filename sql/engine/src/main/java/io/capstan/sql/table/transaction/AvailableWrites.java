@@ -116,7 +116,8 @@ public final class AvailableWrites {
     }
 
     private SqlCatalog expectDefinitions(KvTransaction others) {
-        List<Bytes> keys = new ArrayList<>(List.of(StorageKeys.CATALOG_VERSION));
+        List<Bytes> keys =
+                new ArrayList<>(List.of(StorageKeys.CATALOG_VERSION, StorageKeys.BATCH_GUARD));
         held.all().stream()
                 .map(row -> row.format().table().oid())
                 .distinct()

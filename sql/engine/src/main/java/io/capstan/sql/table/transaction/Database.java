@@ -60,7 +60,7 @@ public final class Database {
     private final TemporaryObjects temporary = new TemporaryObjects();
     final ReadableKeyspaces readable;
     private long publishedVersion = -1;
-private LocalSequences.Change unannounced = LocalSequences.Change.NONE;
+    private LocalSequences.Change unannounced = LocalSequences.Change.NONE;
     private boolean allowsParallelChanges;
     private int nextId;
     private int reservedUntil;
@@ -154,19 +154,22 @@ private LocalSequences.Change unannounced = LocalSequences.Change.NONE;
     }
 
     /// What the session's schema change since the last call means for other nodes.
-public LocalSequences.Change takeChange() {
- LocalSequences.Change taken = unannounced;
- unannounced = LocalSequences.Change.NONE;
- return taken;
-}
+    public LocalSequences.Change takeChange() {
+        LocalSequences.Change taken = unannounced;
+        unannounced = LocalSequences.Change.NONE;
+        return taken;
+    }
 
-/// Caches a newer catalog if a read at this level finds one.
-public void refreshCatalog(Consistency level) {
- if (StoredCatalog.version(store.get(keyspace, StorageKeys.CATALOG_VERSION, level)) > cachedCatalog().version()) { var _ = computeSeparately(this::readCatalog); }
-}
+    /// Caches a newer catalog if a read at this level finds one.
+    public void refreshCatalog(Consistency level) {
+        if (StoredCatalog.version(store.get(keyspace, StorageKeys.CATALOG_VERSION, level))
+                > cachedCatalog().version()) {
+            var _ = computeSeparately(this::readCatalog);
+        }
+    }
 
-void endSchemaChange(SqlCatalog base, SqlCatalog published) {
-unannounced = LocalSequences.between(base, published);
+    void endSchemaChange(SqlCatalog base, SqlCatalog published) {
+        unannounced = LocalSequences.between(base, published);
         publishedVersion = published.version();
         cache.offer(name, published);
     }

@@ -1,19 +1,19 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.sql.schema.RelationDefinition;
-import io.capstan.sql.schema.ColumnDefault;
-import java.util.List;
-import java.util.Objects;
 import io.capstan.core.locality.Placement;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
-import java.util.SortedMap;
 import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.type.SqlType;
-import java.util.stream.Stream;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The sequences of a catalog whose values each node [reserves ahead][SequenceBlocks]: those that
 /// serve a table which must take inserts without the catalog's leader.
@@ -35,54 +35,89 @@ public record LocalSequences(long catalogVersion, SortedMap<Integer, Long> spans
     }
 
     /// What a new catalog means for a node that may be cut off next.
-public enum Change { NONE, OTHER_DEFINITIONS, VOIDS_VALUES }
+    public enum Change {
+        NONE,
+        OTHER_DEFINITIONS,
+        VOIDS_VALUES
+    }
 
-static Change between(SqlCatalog before, SqlCatalog after) {
- List<RelationDefinition> old = definitions(before);
- if (old.equals(definitions(after))) return Change.NONE;
- for (RelationDefinition each : old)
-  if (each instanceof SequenceDefinition sequence && after.entry(each.oid()).orElse(null) instanceof SequenceDefinition now && now.counterId() != sequence.counterId()) return Change.VOIDS_VALUES;
- return Change.OTHER_DEFINITIONS;
-}
+    static Change between(SqlCatalog before, SqlCatalog after) {
+        List<RelationDefinition> old = definitions(before);
+        if (old.equals(definitions(after))) return Change.NONE;
+        for (RelationDefinition each : old)
+            if (each instanceof SequenceDefinition sequence
+                    && after.entry(each.oid()).orElse(null) instanceof SequenceDefinition now
+                    && now.counterId() != sequence.counterId()) return Change.VOIDS_VALUES;
+        return Change.OTHER_DEFINITIONS;
+    }
 
-private static List<RelationDefinition> definitions(SqlCatalog catalog) {
- return Stream.<RelationDefinition>concat(catalog.tables().stream().filter(LocalSequences::worksAlone), of(catalog).spans().keySet().stream().map(catalog::sequence)).toList();
-}
+    private static List<RelationDefinition> definitions(SqlCatalog catalog) {
+        return Stream.<RelationDefinition>concat(
+                        catalog.tables().stream().filter(LocalSequences::worksAlone),
+                        of(catalog).spans().keySet().stream().map(catalog::sequence))
+                .toList();
+    }
 
-public static boolean worksAlone(TableDefinition table) {
+    public static boolean worksAlone(TableDefinition table) {
         TableStorage storage = table.storage();
-        return !storage.keyspace().transactional() || storage.isDirectory()
-            || storage.options().stream().anyMatch(option -> option.startsWith(Placement.PLACES + "="));
+        return !storage.keyspace().transactional()
+                || storage.isDirectory()
+                || storage.options().stream()
+                        .anyMatch(option -> option.startsWith(Placement.PLACES + "="));
     }
 
     /// Hibernate ties its sequences to their tables only by a name, if at all. But it takes ranges
     /// of them, so their values have no order that could be lost.
     private static boolean isLocal(SequenceDefinition sequence, SqlCatalog catalog) {
-        List<TableDefinition> users = catalog.tables().stream().filter(table -> columnsFrom(sequence, table).findAny().isPresent()).toList();
-        if (users.isEmpty()) users = catalog.tables().stream().filter(table -> isNamedAfter(sequence, table)).toList();
-        return users.isEmpty() ? sequence.options().increment() > 1
-            : users.stream().flatMap(table -> catalog.withDescendants(table).stream()).anyMatch(LocalSequences::worksAlone);
+        List<TableDefinition> users =
+                catalog.tables().stream()
+                        .filter(table -> columnsFrom(sequence, table).findAny().isPresent())
+                        .toList();
+        if (users.isEmpty())
+            users =
+                    catalog.tables().stream()
+                            .filter(table -> isNamedAfter(sequence, table))
+                            .toList();
+        return users.isEmpty()
+                ? sequence.options().increment() > 1
+                : users.stream()
+                        .flatMap(table -> catalog.withDescendants(table).stream())
+                        .anyMatch(LocalSequences::worksAlone);
     }
 
     private static boolean isNamedAfter(SequenceDefinition sequence, TableDefinition table) {
         return sequence.schemaOid() == table.schemaOid()
-            && (sequence.name().equalsIgnoreCase(table.name() + "_seq") || sequence.name().equalsIgnoreCase(table.name() + "_id_seq"));
+                && (sequence.name().equalsIgnoreCase(table.name() + "_seq")
+                        || sequence.name().equalsIgnoreCase(table.name() + "_id_seq"));
     }
 
     private static long span(SequenceDefinition sequence, SqlCatalog catalog) {
-        List<SqlType> types = catalog.tables().stream().flatMap(table -> columnsFrom(sequence, table)).map(TableColumn::type).distinct().toList();
+        List<SqlType> types =
+                catalog.tables().stream()
+                        .flatMap(table -> columnsFrom(sequence, table))
+                        .map(TableColumn::type)
+                        .distinct()
+                        .toList();
         return types.equals(List.of(SqlType.INT8)) ? BIGINT_SPAN : INTEGER_SPAN;
     }
 
-    private static Stream<TableColumn> columnsFrom(SequenceDefinition sequence, TableDefinition table) {
-        return table.columns().stream().filter(column -> draws(column.defaultValue(), sequence.oid())
-            || Objects.equals(sequence.owner(), new SequenceDefinition.Owner(table.oid(), column.number())));
+    private static Stream<TableColumn> columnsFrom(
+            SequenceDefinition sequence, TableDefinition table) {
+        return table.columns().stream()
+                .filter(column ->
+                        draws(column.defaultValue(), sequence.oid())
+                                || Objects.equals(
+                                        sequence.owner(),
+                                        new SequenceDefinition.Owner(
+                                                table.oid(), column.number())));
     }
 
     private static boolean draws(ColumnDefault source, int sequenceOid) {
         return switch (source) {
             case ColumnDefault.Identity identity -> identity.sequenceOid() == sequenceOid;
-            case ColumnDefault.Value value -> value.sequenceOid() == sequenceOid || value.expression().bindings().objects().contains(sequenceOid);
+            case ColumnDefault.Value value ->
+                    value.sequenceOid() == sequenceOid
+                            || value.expression().bindings().objects().contains(sequenceOid);
             case ColumnDefault.None _, ColumnDefault.Generated _ -> false;
         };
     }

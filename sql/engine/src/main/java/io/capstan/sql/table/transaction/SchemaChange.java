@@ -1,7 +1,5 @@
 package io.capstan.sql.table.transaction;
 
-import java.util.ArrayList;
-import java.util.function.Consumer;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.PartitionFormat;
 import io.capstan.core.transaction.Isolation;
@@ -19,6 +17,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// What a transaction holds once it changes the schema: the catalog's lock, table locks, and
 /// storage that nobody else can see yet. A rollback to a savepoint keeps all of these.
@@ -50,7 +50,7 @@ public final class SchemaChange {
     private final Set<Integer> loadable = new TreeSet<>();
 
     private final List<Consumer<SqlCatalog>> afterCommit = new ArrayList<>();
-private int unpublishedId = -1;
+    private int unpublishedId = -1;
 
     SchemaChange(
             Database database,
@@ -127,25 +127,31 @@ private int unpublishedId = -1;
     }
 
     /// Keeps other schema changes away from the table, but not its writers.
-public void reserve(TableDefinition table) {
- lock(table, TableLockMode.SHARE_UPDATE_EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE);
-}
+    public void reserve(TableDefinition table) {
+        lock(table, TableLockMode.SHARE_UPDATE_EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE);
+    }
 
-void lock(TableDefinition table, TableLockMode mode, TableLocks.Wait wait) {
- if (base.entry(table.oid()).isEmpty()) return;
- locks.lock(base.table(table.oid()), mode, wait);
- afterTableLock.run();
-}
+    void lock(TableDefinition table, TableLockMode mode, TableLocks.Wait wait) {
+        if (base.entry(table.oid()).isEmpty()) return;
+        locks.lock(base.table(table.oid()), mode, wait);
+        afterTableLock.run();
+    }
 
-/// Shows the cleaner that a load has got further.
-public void keepAlive(long loadedBytes) { heartbeat.loaded(loadedBytes); }
+    /// Shows the cleaner that a load has got further.
+    public void keepAlive(long loadedBytes) {
+        heartbeat.loaded(loadedBytes);
+    }
 
-/// The action gets the new catalog, and must not throw.
-void afterCommit(Consumer<SqlCatalog> action) { afterCommit.add(action); }
+    /// The action gets the new catalog, and must not throw.
+    void afterCommit(Consumer<SqlCatalog> action) {
+        afterCommit.add(action);
+    }
 
-void committed(SqlCatalog published) { afterCommit.forEach(action -> action.accept(published)); }
+    void committed(SqlCatalog published) {
+        afterCommit.forEach(action -> action.accept(published));
+    }
 
-/// Lets the open writers of the table commit although its indexes change. The transaction must
+    /// Lets the open writers of the table commit although its indexes change. The transaction must
     /// change nothing else of it.
     public void keepWriters(TableDefinition table) {
         locks.lock(

@@ -1,25 +1,25 @@
 package io.capstan.sql.table.transaction;
 
-import java.util.ArrayDeque;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
-import java.util.Deque;
 import io.capstan.core.format.Feature;
-import io.capstan.sql.store.KvException;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.function.LongSupplier;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.OptionalLong;
 import io.capstan.sql.layout.SequenceCounter;
 import io.capstan.sql.schema.SequenceDefinition;
-import java.util.Set;
 import io.capstan.sql.schema.SqlCatalog;
-import java.util.function.Supplier;
-import java.util.TreeMap;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.Sequences.Block;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The values of [LocalSequences] that this node has reserved for all its sessions. They are only
 /// in memory, so no restart repeats one.
@@ -37,13 +37,17 @@ public final class SequenceBlocks {
     }
 
     private record Counter(String database, int id, SequenceDefinition.Options options) {
-        Counter(Database database, SequenceDefinition sequence) { this(database.name(), sequence.counterId(), sequence.options()); }
+        Counter(Database database, SequenceDefinition sequence) {
+            this(database.name(), sequence.counterId(), sequence.options());
+        }
     }
 
     /// @param checkedVersion the catalog's version when the epoch was last compared
     /// @param lowCount with no more values than this, the node reserves the next block
     private record Stock(long epoch, long checkedVersion, long lowCount, Deque<Block> blocks) {
-        long count() { return blocks.stream().mapToLong(Block::count).sum(); }
+        long count() {
+            return blocks.stream().mapToLong(Block::count).sum();
+        }
     }
 
     private final Mutex mutex;
@@ -60,13 +64,19 @@ public final class SequenceBlocks {
     /// False also for a definition that is not committed.
     boolean serve(Database database, SequenceDefinition sequence) {
         return local(database).spans().containsKey(sequence.oid())
-            && database.cachedCatalog().entry(sequence.oid()).equals(Optional.of(sequence))
-            && isAllowed(database);
+                && database.cachedCatalog().entry(sequence.oid()).equals(Optional.of(sequence))
+                && isAllowed(database);
     }
 
     private LocalSequences local(Database database) {
         SqlCatalog catalog = database.cachedCatalog();
-        return mutex.exclusively(() -> chosen.compute(database.name(), (_, known) -> known != null && known.catalogVersion() == catalog.version() ? known : LocalSequences.of(catalog)));
+        return mutex.exclusively(() ->
+                chosen.compute(
+                        database.name(),
+                        (_, known) ->
+                                known != null && known.catalogVersion() == catalog.version()
+                                        ? known
+                                        : LocalSequences.of(catalog)));
     }
 
     private boolean isAllowed(Database database) {
@@ -81,8 +91,9 @@ public final class SequenceBlocks {
 
     long nextValue(Database database, SequenceDefinition sequence) {
         var counter = new Counter(database, sequence);
-        if (stock(counter).filter(its -> its.checkedVersion() != database.cachedCatalog().version()).isPresent())
-            compareEpoch(database, sequence);
+        if (stock(counter)
+                .filter(its -> its.checkedVersion() != database.cachedCatalog().version())
+                .isPresent()) compareEpoch(database, sequence);
         while (true) {
             OptionalLong value = mutex.exclusively(() -> take(counter));
             if (value.isPresent()) return value.getAsLong();
@@ -90,7 +101,9 @@ public final class SequenceBlocks {
         }
     }
 
-    private Optional<Stock> stock(Counter counter) { return mutex.exclusively(() -> Optional.ofNullable(stocks.get(counter))); }
+    private Optional<Stock> stock(Counter counter) {
+        return mutex.exclusively(() -> Optional.ofNullable(stocks.get(counter)));
+    }
 
     private OptionalLong take(Counter counter) {
         Stock stock = stocks.get(counter);
@@ -109,21 +122,30 @@ public final class SequenceBlocks {
         Set<Integer> oids = local(database).spans().keySet();
         Map<Counter, SequenceDefinition> wanted = new LinkedHashMap<>();
         for (SequenceDefinition sequence : database.cachedCatalog().sequences())
-            if (oids.contains(sequence.oid())) wanted.put(new Counter(database, sequence), sequence);
-        var _ = mutex.exclusively(() -> stocks.keySet().removeIf(counter -> counter.database().equals(database.name()) && !wanted.containsKey(counter)));
+            if (oids.contains(sequence.oid()))
+                wanted.put(new Counter(database, sequence), sequence);
+        var _ =
+                mutex.exclusively(() ->
+                        stocks.keySet()
+                                .removeIf(counter ->
+                                        counter.database().equals(database.name())
+                                                && !wanted.containsKey(counter)));
         if (wanted.isEmpty() || !isAllowed(database)) return;
         wanted.forEach((counter, sequence) -> {
             compareEpoch(database, sequence);
-            if (mutex.exclusively(() -> isLow(counter)) && isPlentiful(database, sequence)) reserve(database, sequence);
+            if (mutex.exclusively(() -> isLow(counter)) && isPlentiful(database, sequence))
+                reserve(database, sequence);
         });
     }
 
     /// Forgets the databases that are not among these.
     public void retain(List<String> databases) {
-        var _ = mutex.exclusively(() -> {
-            chosen.keySet().retainAll(databases);
-            return stocks.keySet().removeIf(counter -> !databases.contains(counter.database()));
-        });
+        var _ =
+                mutex.exclusively(() -> {
+                    chosen.keySet().retainAll(databases);
+                    return stocks.keySet()
+                            .removeIf(counter -> !databases.contains(counter.database()));
+                });
     }
 
     private boolean isLow(Counter counter) {
@@ -133,7 +155,9 @@ public final class SequenceBlocks {
 
     /// The last values are left to those who ask for them.
     private static boolean isPlentiful(Database database, SequenceDefinition sequence) {
-        long last = SequenceCounter.decode(sequence, read(database, sequence, Consistency.EVENTUAL)).lastValue();
+        long last =
+                SequenceCounter.decode(sequence, read(database, sequence, Consistency.EVENTUAL))
+                        .lastValue();
         return SequenceCounter.valuesAfter(last, sequence.options(), 2 * SHARES) == 2 * SHARES;
     }
 
@@ -144,9 +168,10 @@ public final class SequenceBlocks {
         Stock stock = stock(counter).orElse(null);
         if (stock == null) return;
         try {
-            if (SequenceCounter.epoch(read(database, sequence, Consistency.EVENTUAL)) != stock.epoch()
-                && SequenceCounter.epoch(read(database, sequence, Consistency.LINEARIZABLE)) != stock.epoch())
-                discard(database, sequence);
+            if (SequenceCounter.epoch(read(database, sequence, Consistency.EVENTUAL))
+                            != stock.epoch()
+                    && SequenceCounter.epoch(read(database, sequence, Consistency.LINEARIZABLE))
+                            != stock.epoch()) discard(database, sequence);
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.UNAVAILABLE) throw failure;
         }
@@ -157,11 +182,16 @@ public final class SequenceBlocks {
     /// Reads the counters at their leader, for a node that was told of a change.
     public void discardVoid(Database database) {
         for (SequenceDefinition sequence : database.cachedCatalog().sequences())
-            if (stock(new Counter(database, sequence)).filter(its -> its.epoch() != SequenceCounter.epoch(read(database, sequence, Consistency.LINEARIZABLE))).isPresent())
-                discard(database, sequence);
+            if (stock(new Counter(database, sequence))
+                    .filter(its ->
+                            its.epoch()
+                                    != SequenceCounter.epoch(
+                                            read(database, sequence, Consistency.LINEARIZABLE)))
+                    .isPresent()) discard(database, sequence);
     }
 
-    private static @Nullable Bytes read(Database database, SequenceDefinition sequence, Consistency level) {
+    private static @Nullable Bytes read(
+            Database database, SequenceDefinition sequence, Consistency level) {
         return database.store().get(database.keyspace(), Sequences.key(sequence), level);
     }
 
@@ -169,18 +199,29 @@ public final class SequenceBlocks {
         LocalSequences local = local(database);
         long span = local.spans().getOrDefault(sequence.oid(), 1L);
         long fresh = random.getAsLong() | 1;
-        Bytes before = database.getAndUpdate(Sequences.key(sequence), stored -> {
-            SequenceCounter old = SequenceCounter.decode(sequence, stored);
-            return Sequences.advance(sequence, old, size(sequence, old, span)).encode(epochAfter(stored, fresh));
-        });
+        Bytes before =
+                database.getAndUpdate(
+                        Sequences.key(sequence),
+                        stored -> {
+                            SequenceCounter old = SequenceCounter.decode(sequence, stored);
+                            return Sequences.advance(sequence, old, size(sequence, old, span))
+                                    .encode(epochAfter(stored, fresh));
+                        });
         SequenceCounter old = SequenceCounter.decode(sequence, before);
         Block block = Sequences.blockAfter(sequence, old, size(sequence, old, span));
-        var stock = new Stock(epochAfter(before, fresh), local.catalogVersion(), block.count() / 2, new ArrayDeque<>());
-        var _ = mutex.exclusively(() -> {
-            Stock earlier = stocks.put(new Counter(database, sequence), stock);
-            if (earlier != null && earlier.epoch() == stock.epoch()) stock.blocks().addAll(earlier.blocks());
-            return stock.blocks().add(block);
-        });
+        var stock =
+                new Stock(
+                        epochAfter(before, fresh),
+                        local.catalogVersion(),
+                        block.count() / 2,
+                        new ArrayDeque<>());
+        var _ =
+                mutex.exclusively(() -> {
+                    Stock earlier = stocks.put(new Counter(database, sequence), stock);
+                    if (earlier != null && earlier.epoch() == stock.epoch())
+                        stock.blocks().addAll(earlier.blocks());
+                    return stock.blocks().add(block);
+                });
     }
 
     private static long epochAfter(@Nullable Bytes stored, long fresh) {
@@ -189,6 +230,9 @@ public final class SequenceBlocks {
 
     private static long size(SequenceDefinition sequence, SequenceCounter counter, long span) {
         long most = Math.abs(span / sequence.options().increment());
-        return Math.max(1, SequenceCounter.valuesAfter(counter.lastValue(), sequence.options(), most * SHARES) / SHARES);
+        return Math.max(
+                1,
+                SequenceCounter.valuesAfter(counter.lastValue(), sequence.options(), most * SHARES)
+                        / SHARES);
     }
 }

@@ -37,31 +37,33 @@ public final class Sequences {
     }
 
     private final Database database;
-private final SequenceBlocks ofNode;
+    private final SequenceBlocks ofNode;
     private final Map<Integer, Block> reserved = new LinkedHashMap<>();
     private final Map<Integer, Long> blockSizeInStatement = new LinkedHashMap<>();
     private final Map<Integer, Long> currentValues = new LinkedHashMap<>();
     private int lastUsedOid;
 
     public Sequences(Database database, SequenceBlocks ofNode) {
-this.ofNode = ofNode;
+        this.ofNode = ofNode;
         this.database = database;
     }
 
     /// Whether its values need no other node.
-public boolean isLocal(SequenceDefinition sequence) { return ofNode.serve(database, sequence); }
+    public boolean isLocal(SequenceDefinition sequence) {
+        return ofNode.serve(database, sequence);
+    }
 
-public long nextValue(SequenceDefinition sequence) {
-boolean isLocal = isLocal(sequence);
-// A suspended statement would run again with other values.
-if (isLocal) database.waitLimit().requireThread();
-long value = isLocal ? ofNode.nextValue(database, sequence) : nextOfSession(sequence);
-currentValues.put(sequence.oid(), value);
-lastUsedOid = sequence.oid();
-return value;
-}
+    public long nextValue(SequenceDefinition sequence) {
+        boolean isLocal = isLocal(sequence);
+        // A suspended statement would run again with other values.
+        if (isLocal) database.waitLimit().requireThread();
+        long value = isLocal ? ofNode.nextValue(database, sequence) : nextOfSession(sequence);
+        currentValues.put(sequence.oid(), value);
+        lastUsedOid = sequence.oid();
+        return value;
+    }
 
-private long nextOfSession(SequenceDefinition sequence) {
+    private long nextOfSession(SequenceDefinition sequence) {
         Block block = reserved.get(sequence.oid());
         if (block == null || block.count() == 0 || !block.sequence().equals(sequence)) {
             long size =
@@ -72,7 +74,7 @@ private long nextOfSession(SequenceDefinition sequence) {
             block = reserve(sequence, Math.max(size, sequence.options().cache()));
         }
         reserved.put(sequence.oid(), block.rest());
-        
+
         return block.first();
     }
 
@@ -114,7 +116,7 @@ private long nextOfSession(SequenceDefinition sequence) {
             database.temporary().setCounter(sequence, counter);
         else database.runSeparately(separate -> write(separate, sequence, counter));
         ofNode.discard(database, sequence);
-if (counter.called()) currentValues.put(sequence.oid(), counter.lastValue());
+        if (counter.called()) currentValues.put(sequence.oid(), counter.lastValue());
     }
 
     public SequenceCounter read(SequenceDefinition sequence) {
@@ -160,9 +162,11 @@ if (counter.called()) currentValues.put(sequence.oid(), counter.lastValue());
         blockSizeInStatement.clear();
     }
 
-    public void refillNode() { ofNode.refill(database); }
+    public void refillNode() {
+        ofNode.refill(database);
+    }
 
-/// `DISCARD SEQUENCES`.
+    /// `DISCARD SEQUENCES`.
     public void forget() {
         reserved.clear();
         currentValues.clear();
@@ -190,8 +194,7 @@ if (counter.called()) currentValues.put(sequence.oid(), counter.lastValue());
                 : new SequenceCounter(blockAfter(sequence, counter, wanted).last(), true);
     }
 
-    static Block blockAfter(
-            SequenceDefinition sequence, SequenceCounter counter, long wanted) {
+    static Block blockAfter(SequenceDefinition sequence, SequenceCounter counter, long wanted) {
         long first = counter.nextValue(sequence);
         return new Block(
                 sequence,

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
@@ -153,6 +154,9 @@ public final class StorageCleaner {
                                         && garbage.records().stream()
                                                 .anyMatch(record ->
                                                         record.value().utf8().equals(name)))
+                        .filter(name ->
+                                database.store().conversions().fence(name).stage()
+                                        != TableFence.Stage.REPLACED)
                         .toList();
         if (dropped.isEmpty()) return dropped;
         try {

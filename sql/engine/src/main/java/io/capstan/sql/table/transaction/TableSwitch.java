@@ -1,19 +1,19 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
-import java.util.function.Consumer;
+import io.capstan.core.catalog.TableFence.Stage;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.capstan.sql.store.PinnedKeyspace;
-import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.layout.StorageKeys;
-import io.capstan.sql.layout.StoredCatalog;
-import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.TableLockMode;
-import io.capstan.core.catalog.TableFence.Stage;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Stops the users of a table whose rows a schema change is copying to other storage. A table with
 /// transactions has [Fences] for that. Any other gets a [io.capstan.core.catalog.TableFence], which
@@ -44,7 +44,11 @@ public final class TableSwitch {
     private long lastStepMicros;
 
     /// `onWait` gets words that follow "waiting for".
-    public TableSwitch(SqlTransaction transaction, SchemaChange change, TableDefinition table, Consumer<String> onWait) {
+    public TableSwitch(
+            SqlTransaction transaction,
+            SchemaChange change,
+            TableDefinition table,
+            Consumer<String> onWait) {
         this.transaction = transaction;
         this.change = change;
         this.table = table;
@@ -73,7 +77,9 @@ public final class TableSwitch {
 
     /// Shows other nodes that the fence still has its owner.
     public void keepAlive() {
-        if (fence == null || fence.stage() != Stage.COPYING || database.unixMicros() - lastStepMicros < HEARTBEAT_MICROS) return;
+        if (fence == null
+                || fence.stage() != Stage.COPYING
+                || database.unixMicros() - lastStepMicros < HEARTBEAT_MICROS) return;
         lastStepMicros = database.unixMicros();
         fence.set(Stage.COPYING);
     }
@@ -87,27 +93,45 @@ public final class TableSwitch {
             change.excludeWriters(table);
             return true;
         }
-        if (reaches(Stage.COPYING) && reaches(Stage.NO_WRITES)) return true;
+        if (reaches(Stage.COPYING) && stopsBatches() && reaches(Stage.NO_WRITES)) return true;
         awaitAllNodes();
-        fence.pause(stepMillis);
+        database.store().conversions().pause(stepMillis);
         stepMillis = Math.min(2 * stepMillis, LONGEST_STEP_MILLIS);
         return false;
+    }
+
+    /// A transaction that logs a batch with its commit reads a row, then looks at the fence, and
+    /// then expects that row. So one that has missed the fence cannot commit after this.
+    private boolean stopsBatches() {
+        if (!table.hasCells()) return true;
+        if (!reaches(Stage.NO_BATCHES)) return false;
+        var _ = database.getAndUpdate(StorageKeys.BATCH_GUARD, TableSwitch::increment);
+        return true;
+    }
+
+    private static Bytes increment(@Nullable Bytes count) {
+        return Bytes.ofLong(count == null ? 1 : count.longAt(0) + 1);
     }
 
     /// Call it last. A node with the old schema would otherwise go on reading the old rows.
     public void stopReaders() {
         if (!reaches(Stage.CLOSED))
-            throw new KvException(KvException.Kind.SERIALIZATION, "a node has failed while the table was switching, and the table is unchanged; run the statement again");
+            throw new KvException(
+                    KvException.Kind.SERIALIZATION,
+                    "a node has failed while the table was switching, and the table is unchanged; run the statement again");
         change.afterCommit(published -> end(lastStage(published, keyspace, Stage.CLOSED)));
     }
 
     /// For a statement that has failed.
-    public void cancel() { end(Stage.OPEN); }
+    public void cancel() {
+        end(Stage.OPEN);
+    }
 
     private void end(Stage last) {
         if (fence == null) return;
         try {
-            Optional<PinnedKeyspace> old = last == Stage.REPLACED ? database.store().pin(keyspace) : Optional.empty();
+            Optional<PinnedKeyspace> old =
+                    last == Stage.REPLACED ? database.store().pin(keyspace) : Optional.empty();
             fence.set(last);
             // A restore that needs the keyspace again must not find it fenced.
             old.ifPresent(PinnedKeyspace::drop);
@@ -129,7 +153,9 @@ public final class TableSwitch {
                 onWait.accept(obstacle.get());
                 return false;
             }
-            fence.pause(Math.clamp(waitedMillis / 4, POLL_MILLIS, LONGEST_POLL_MILLIS));
+            database.store()
+                    .conversions()
+                    .pause(Math.clamp(waitedMillis / 4, POLL_MILLIS, LONGEST_POLL_MILLIS));
         }
     }
 
@@ -138,15 +164,28 @@ public final class TableSwitch {
         KvConversions.Fence found = database.store().conversions().fence(keyspace);
         if (!found.stage().isRunning()) return;
         Bytes guard = StorageKeys.conversion(keyspace);
-        boolean ownerCannotCommit = database.trySeparately(0, separate -> {
-            Bytes count = separate.lockNoWait(database.keyspace(), guard, KvTransaction.LockMode.EXCLUSIVE);
-            separate.put(database.keyspace(), guard, Bytes.ofLong(count == null ? 1 : count.longAt(0) + 1));
-        });
+        boolean ownerCannotCommit =
+                database.trySeparately(
+                        0,
+                        separate -> {
+                            Bytes count =
+                                    separate.lockNoWait(
+                                            database.keyspace(),
+                                            guard,
+                                            KvTransaction.LockMode.EXCLUSIVE);
+                            separate.put(database.keyspace(), guard, increment(count));
+                        });
         if (ownerCannotCommit)
-            found.set(lastStage(database.computeSeparately(database::readCatalog), keyspace, found.stage()));
+            found.set(
+                    lastStage(
+                            database.computeSeparately(database::readCatalog),
+                            keyspace,
+                            found.stage()));
     }
 
     private static Stage lastStage(SqlCatalog catalog, String keyspace, Stage reached) {
-        return reached == Stage.CLOSED && !StoredCatalog.storageOf(catalog).containsValue(keyspace) ? Stage.REPLACED : Stage.OPEN;
+        return reached == Stage.CLOSED && !StoredCatalog.storageOf(catalog).containsValue(keyspace)
+                ? Stage.REPLACED
+                : Stage.OPEN;
     }
 }

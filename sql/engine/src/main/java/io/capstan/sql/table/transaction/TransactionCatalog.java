@@ -81,11 +81,11 @@ public final class TransactionCatalog {
     }
 
     /// Whether the table and its rows are what other sessions see.
-public boolean isUntouched(TableDefinition table) {
- return !hasUsed(table) && committed.entry(table.oid()).equals(Optional.of(table));
-}
+    public boolean isUntouched(TableDefinition table) {
+        return !hasUsed(table) && committed.entry(table.oid()).equals(Optional.of(table));
+    }
 
-boolean hasUsed(TableDefinition table) {
+    boolean hasUsed(TableDefinition table) {
         return usedTableOids.contains(table.oid());
     }
 
@@ -317,6 +317,6 @@ boolean hasUsed(TableDefinition table) {
         tableLocks.ended(store);
         database.endSchemaChange(committed, published);
         database.temporary().commit(published);
-change.committed(published);
+        change.committed(published);
     }
 }

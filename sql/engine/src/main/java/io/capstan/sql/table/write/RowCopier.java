@@ -1,27 +1,30 @@
 package io.capstan.sql.table.write;
 
-import java.util.ArrayList;
 import io.capstan.core.Bytes;
-import io.capstan.sql.table.transaction.Database;
-import java.util.stream.Gatherers;
-import java.util.Iterator;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.cell.RowCells;
+import io.capstan.sql.layout.PartitionedKeys;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.VersionCopy;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvConversions;
+import io.capstan.sql.store.KvConversions.Change;
 import io.capstan.sql.store.KvIngest;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.Database;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
-import io.capstan.sql.layout.PartitionedKeys;
 import java.util.Set;
-import io.capstan.sql.layout.StorageKeys;
-import io.capstan.sql.table.StoredTable;
-import io.capstan.sql.schema.TableDefinition;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.capstan.sql.layout.VersionCopy;
-import io.capstan.sql.store.KvConversions.Change;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
 
 /// Makes the new storage of a table follow the rows of its old one. Nobody else uses the new
 /// storage yet, and the two definitions differ in nothing else.
@@ -37,6 +40,11 @@ public final class RowCopier {
     private final WritableTable target;
     private final RowRules rules;
     private final KvIngest ingest;
+    private final Optional<RowCells> sourceCells;
+    private final Optional<RowCells> targetCells;
+
+    /// Far below the timestamps of users, so that their writes win whatever the clocks say.
+    private long cellTimestamp;
 
     public RowCopier(WriteContext context, TableDefinition from, TableDefinition to) {
         database = context.transaction().database();
@@ -44,36 +52,67 @@ public final class RowCopier {
         source = context.writable(from).stored();
         target = new WritableTable(context.names().with(context.names().catalog().with(to)), to);
         rules = new RowRules(target, context);
+        sourceCells = Optional.of(from).filter(TableDefinition::hasCells).map(RowCells::new);
+        targetCells = Optional.of(to).filter(TableDefinition::hasCells).map(RowCells::new);
         ingest = database.store().ingest(keyspaceOf(target.stored()), database.waitLimit());
     }
 
     /// The old rows lie in this range, perhaps among other keys.
     public KeyRange sourceKeys() {
+        if (sourceCells.isPresent()) return KeyRange.ALL;
         int id = source.definition().storage().id();
         Bytes prefix = StorageKeys.prefix(id);
-        return PartitionedKeys.formatOf(keyspaceOf(source), id).map(PartitionedKeys::range).orElse(new KeyRange(prefix, prefix.prefixEnd()));
+        return PartitionedKeys.formatOf(keyspaceOf(source), id)
+                .map(PartitionedKeys::range)
+                .orElse(new KeyRange(prefix, prefix.prefixEnd()));
     }
 
     /// Takes keys and values as they are stored. Returns how many were rows of the table.
     public int copy(List<Change> changes) {
         Map<Bytes, Change> latest = new TreeMap<>();
         for (Change change : changes) asRow(change).ifPresent(row -> latest.put(row.key(), row));
-        latest.values().stream().gather(Gatherers.windowFixed(ROWS_PER_STEP)).forEachOrdered(rows -> {
-            database.waitLimit().check();
-            write(hasUniqueIndex() ? newest(rows) : rows);
-        });
+        latest.values().stream()
+                .gather(Gatherers.windowFixed(ROWS_PER_STEP))
+                .forEachOrdered(rows -> {
+                    database.waitLimit().check();
+                    if (targetCells.isPresent()) writeCells(targetCells.get(), rows);
+                    else write(hasUniqueIndex() ? newest(rows) : rows);
+                });
         return latest.size();
     }
 
     private Optional<Change> asRow(Change stored) {
-        Bytes key = PartitionedKeys.original(stored.key());
+        Bytes key =
+                sourceCells.isPresent()
+                        ? CellLayout.sqlKey(stored.key())
+                        : PartitionedKeys.original(stored.key());
+        if (!key.startsWith(StorageKeys.prefix(source.definition().storage().id())))
+            return Optional.empty();
         Bytes value = stored.value();
-        return key.startsWith(StorageKeys.prefix(source.definition().storage().id())) && (value == null || !VersionCopy.isCopy(key, value))
-            ? Optional.of(new Change(key, value, stored.isFirst())) : Optional.empty();
+        if (value != null && sourceCells.isPresent())
+            value = sourceCells.get().row(Cells.decode(value));
+        if (value != null && VersionCopy.isCopy(key, value)) return Optional.empty();
+        return Optional.of(new Change(key, value, stored.isFirst()));
+    }
+
+    /// Index entries of earlier states stay; readers of cells verify each entry.
+    private void writeCells(RowCells format, List<Change> rows) {
+        long timestamp = ++cellTimestamp;
+        database.store()
+                .cells(database.keyspace(), database.waitLimit())
+                .load(
+                        keyspaceOf(target.stored()),
+                        rows.stream()
+                                .flatMap(row ->
+                                        format
+                                                .replacing(targetKey(row), row.value(), timestamp)
+                                                .stream())
+                                .toList());
     }
 
     private boolean hasUniqueIndex() {
-        return target.indexes().stream().anyMatch(index -> index.definition().isUnique() && !index.definition().isHidden());
+        return target.indexes().stream()
+                .anyMatch(index -> index.definition().isUnique() && !index.definition().isHidden());
     }
 
     /// A feed has no order between rows. An old state of one row could take the unique entry that
@@ -83,7 +122,8 @@ public final class RowCopier {
         List<Change> newest = new ArrayList<>();
         for (Change row : rows) {
             Bytes value = values.next();
-            if (value == null || !VersionCopy.isCopy(row.key(), value)) newest.add(new Change(row.key(), value, row.isFirst()));
+            if (value == null || !VersionCopy.isCopy(row.key(), value))
+                newest.add(new Change(row.key(), value, row.isFirst()));
         }
         return newest;
     }
@@ -109,7 +149,8 @@ public final class RowCopier {
     private Set<Bytes> entriesCopiedBefore(List<Change> rows) {
         Set<Bytes> own = new TreeSet<>();
         if (target.indexes().isEmpty()) return own;
-        List<Bytes> keys = rows.stream().filter(row -> !row.isFirst()).map(this::targetKey).toList();
+        List<Bytes> keys =
+                rows.stream().filter(row -> !row.isFirst()).map(this::targetKey).toList();
         Iterator<@Nullable Bytes> values = read(target.stored(), keys);
         List<BoundIndex.Entry> unique = new ArrayList<>();
         for (Bytes key : keys)
@@ -117,25 +158,37 @@ public final class RowCopier {
                 if (entry.index().definition().isUnique()) unique.add(entry);
                 else own.add(entry.key());
             }
-        Iterator<@Nullable Bytes> owners = read(target.stored(), unique.stream().map(BoundIndex.Entry::key).toList());
-        for (BoundIndex.Entry entry : unique) if (Objects.equals(entry.value(), owners.next())) own.add(entry.key());
+        Iterator<@Nullable Bytes> owners =
+                read(target.stored(), unique.stream().map(BoundIndex.Entry::key).toList());
+        for (BoundIndex.Entry entry : unique)
+            if (Objects.equals(entry.value(), owners.next())) own.add(entry.key());
         return own;
     }
 
     private List<BoundIndex.Entry> entriesOf(Bytes key, @Nullable Bytes value) {
-        return value == null || target.indexes().isEmpty() ? List.of() : rules.keyed(target.stored().decode(key, value)).entries();
+        return value == null || target.indexes().isEmpty()
+                ? List.of()
+                : rules.keyed(target.stored().decode(key, value)).entries();
     }
 
     private Iterator<@Nullable Bytes> read(StoredTable table, List<Bytes> keys) {
         String keyspace = keyspaceOf(table);
-        return store.getAll(keyspace, keys.stream().map(key -> PartitionedKeys.stored(keyspace, key)).toList()).iterator();
+        return store.getAll(
+                        keyspace,
+                        keys.stream().map(key -> PartitionedKeys.stored(keyspace, key)).toList())
+                .iterator();
     }
 
     private Bytes targetKey(Change row) {
-        return target.stored().rowKey(row.key().slice(StorageKeys.PREFIX_BYTES, row.key().length()));
+        return target.stored()
+                .rowKey(row.key().slice(StorageKeys.PREFIX_BYTES, row.key().length()));
     }
 
-    private Bytes storedKey(Bytes key) { return PartitionedKeys.stored(keyspaceOf(target.stored()), key); }
+    private Bytes storedKey(Bytes key) {
+        return PartitionedKeys.stored(keyspaceOf(target.stored()), key);
+    }
 
-    private static String keyspaceOf(StoredTable table) { return table.definition().storage().keyspace().name(); }
+    private static String keyspaceOf(StoredTable table) {
+        return table.definition().storage().keyspace().name();
+    }
 }
