@@ -36,9 +36,9 @@ format format
 END
 }
 
-# The scripts in scripts/live, without the two that only the others use.
+# The scripts in scripts/live, without the three that only the others use.
 live_scripts() {
-    basename -s .sh scripts/live/*.sh | grep -vxE 'cluster|pgbench'
+    basename -s .sh scripts/live/*.sh | grep -vxE 'cluster|pgbench|verdicts'
 }
 
 # The stage with this name, or those of a group. Without a name, all.

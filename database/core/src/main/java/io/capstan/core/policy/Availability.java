@@ -16,10 +16,12 @@ import java.util.Optional;
 @Internal
 public record Availability(
         Kind kind, AccessMode mode, String label, Requirement needs, Optional<Duration> lasts) {
-    /// `SEVERAL_ROWS` are written all or none. `GENERATED_KEY` is an insert that uses a sequence.
+    /// An `INCREMENT` counts once. `SEVERAL_ROWS` are written all or none. `GENERATED_KEY` is an
+    /// insert that uses a sequence.
     public enum Kind {
         READ,
         WRITE,
+        INCREMENT,
         SEVERAL_ROWS,
         GENERATED_KEY
     }

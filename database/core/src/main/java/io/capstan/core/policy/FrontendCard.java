@@ -28,6 +28,12 @@ public record FrontendCard(
         return promises.stream().map(Availability::mode).distinct().toList();
     }
 
+    public List<Availability> promisesOf(Availability.Kind... kinds) {
+        return promises.stream()
+                .filter(promise -> List.of(kinds).contains(promise.kind()))
+                .toList();
+    }
+
     /// A card that says that all reads have this level. It is false if they have less.
     public FrontendCard claiming(Consistency level) {
         return with(

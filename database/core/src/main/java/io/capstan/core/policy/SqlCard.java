@@ -15,8 +15,10 @@ record SqlCard(Guarantees table) {
         AccessMode usual = AccessMode.of(AccessMode.DEFAULT, table, policy().consistency());
         List<Availability> promises = new ArrayList<>(Availability.ofReads(table, usual, "reads"));
         promises.add(new Availability(Kind.WRITE, usual, "writes", writes()));
-        if (hasTransactions() || hasBatches())
+        if (hasTransactions() || hasCells()) {
+            promises.add(new Availability(Kind.INCREMENT, usual, "writes", writes()));
             promises.add(new Availability(Kind.SEVERAL_ROWS, usual, "transactions", writes()));
+        }
         for (Consistency level : List.of(Consistency.LINEARIZABLE, Consistency.EVENTUAL))
             if (!level.equals(usual.level())
                     && table.checkLevel("", level) instanceof LevelCheck.Allowed)
@@ -46,8 +48,8 @@ record SqlCard(Guarantees table) {
         return !policy().has(Trait.ONE_ORDER);
     }
 
-    private boolean hasBatches() {
-        return !policy().supportsConditions();
+    private boolean hasCells() {
+        return policy().quorum().filter(its -> its.conflict() == ConflictRule.CELLS).isPresent();
     }
 
     /// A statement reads a row before it writes it.
@@ -77,10 +79,9 @@ record SqlCard(Guarantees table) {
 
     private String conflicts() {
         if (policy().supportsConditions()) return "";
-        boolean byColumn = policy().quorum().orElseThrow().conflict() == ConflictRule.CELLS;
         return "; two inserts of one key both succeed, and of two concurrent writes to one "
-                + (byColumn
-                        ? "column one is LOST, except in counters and sets"
+                + (hasCells()
+                        ? "column one is LOST, but counters and sets merge, and DELETE wins over UPDATE"
                         : "row one is LOST");
     }
 
@@ -89,7 +90,7 @@ record SqlCard(Guarantees table) {
             return FrontendCard.SQL_ISOLATION.name().replace('_', ' ')
                     + " by default, REPEATABLE READ or SERIALIZABLE on request"
                     + (policy().commitWait() ? "; each commit waits twice clock.max_error" : "");
-        return hasBatches()
+        return hasCells()
                 ? "all writes take effect or none, but not at one moment, and without isolation or row locks"
                 : "reads freely, without isolation, and writes one row and nothing else";
     }
@@ -99,8 +100,8 @@ record SqlCard(Guarantees table) {
                 + (merges()
                         ? ", and once a node has used up its reserved values of a sequence"
                         : " and sequences")
-                + (hasBatches()
-                        ? "; a copy of its record in the batch log, to finish an interrupted commit"
+                + (hasCells()
+                        ? "; that majority also for a transaction that writes tables with transactions too. The batch log is in the table's own shards"
                         : "");
     }
 }

@@ -115,7 +115,8 @@ record MultiPrimaryRules() implements ProtocolRules {
 
     private static String concurrentWrites(ConflictRule conflict) {
         return switch (conflict) {
-            case LWW, CELLS -> "of two concurrent writes to one row one is LOST";
+            case CELLS -> "of two concurrent writes to one cell one is LOST";
+            case LWW -> "of two concurrent writes to one row one is LOST";
             case SIBLINGS ->
                     "concurrent writes to one row are both kept until a client merges them";
             case CRDT ->

@@ -150,10 +150,7 @@ final class AvailabilityCheck {
 
     /// Writes the node's key of each mode, where the card promises that.
     private void write(Outage outage, int node) throws InterruptedException {
-        List<Availability> writes =
-                table.card().promises().stream()
-                        .filter(promise -> promise.kind() == Availability.Kind.WRITE)
-                        .toList();
+        List<Availability> writes = table.card().promisesOf(Availability.Kind.WRITE);
         for (AccessMode mode : table.card().modes()) {
             Availability own =
                     writes.stream()

@@ -16,11 +16,11 @@ import java.util.function.Supplier;
 final class CardClient implements WorkloadClient {
     private static final long MAX_PAUSE_MILLIS = 25;
     private static final long RETRY_MILLIS = 100;
-    private static final double PAIR_SHARE = 0.05;
+    private static final double RARE_SHARE = 0.05;
 
     private final List<AccessMode> modes;
     private final List<ModeClient> clients;
-    private final Optional<AccessMode> modeOfPairs;
+    private final List<Availability> rareWrites;
     private final LiveWorkload.RunContext run;
     private final Randomness random;
 
@@ -32,11 +32,7 @@ final class CardClient implements WorkloadClient {
         this.run = run;
         modes = card.modes();
         clients = modes.stream().map(open).toList();
-        modeOfPairs =
-                card.promises().stream()
-                        .filter(promise -> promise.kind() == Availability.Kind.SEVERAL_ROWS)
-                        .map(Availability::mode)
-                        .findFirst();
+        rareWrites = card.promisesOf(Availability.Kind.SEVERAL_ROWS, Availability.Kind.INCREMENT);
         random = new Randomness(run.seed()).stream("modes " + number);
     }
 
@@ -48,12 +44,15 @@ final class CardClient implements WorkloadClient {
     public void work() throws InterruptedException {
         long pauseMillis = 0;
         while (!run.recorder().isFull() && !run.stop().await(pauseMillis, TimeUnit.MILLISECONDS)) {
-            Optional<String> failure =
-                    modeOfPairs.isPresent() && random.chance(PAIR_SHARE)
-                            ? in(modeOfPairs.get()).putPair()
-                            : clients.get(random.below(clients.size())).next();
+            Optional<String> failure = next();
             pauseMillis = failure.isPresent() ? RETRY_MILLIS : random.below(MAX_PAUSE_MILLIS);
         }
+    }
+
+    private Optional<String> next() {
+        for (Availability write : rareWrites)
+            if (random.chance(RARE_SHARE)) return in(write.mode()).request(write.kind(), "");
+        return clients.get(random.below(clients.size())).next();
     }
 
     @Override

@@ -3,11 +3,13 @@ package io.capstan.verify.live;
 import io.capstan.checker.history.HistoryEvent;
 import io.capstan.checker.linearizability.CheckLimits;
 import io.capstan.core.policy.AccessMode;
+import io.capstan.core.policy.Availability;
 import io.capstan.recording.judge.ModeCheck;
 import io.capstan.recording.judge.RunVerdict;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.HistorySlice;
 import io.capstan.recording.operation.RunHistory;
+import io.capstan.verify.judge.IncrementCheck;
 import io.capstan.verify.judge.PairCheck;
 import io.capstan.verify.plan.FaultKind;
 import io.capstan.verify.plan.RunSettings;
@@ -85,6 +87,8 @@ public final class CardLoad extends LiveWorkload {
             verdicts.add(
                     new ModeCheck(table.card().table(), mode, clockError).check(history, limits));
         if (!pairs.isEmpty()) verdicts.add(PairCheck.check(history));
+        if (!table.card().promisesOf(Availability.Kind.INCREMENT).isEmpty())
+            verdicts.add(IncrementCheck.check(history));
         verdicts.add(availability);
         return RunVerdict.ofAll(verdicts.stream());
     }

@@ -3,7 +3,9 @@ package io.capstan.verify.live;
 import io.capstan.core.policy.Availability;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.ClientOperation.Result;
+import io.capstan.verify.judge.IncrementCheck;
 import io.capstan.verify.judge.PairCheck;
+import io.capstan.verify.live.wire.SqlSession;
 import io.capstan.verify.live.wire.WireFailure;
 import io.capstan.verify.live.wire.WireSession;
 import io.capstan.verify.record.OperationGenerator;
@@ -49,17 +51,29 @@ final class ModeClient implements AutoCloseable {
         return perform(script::livenessProbe, ModeClient::send);
     }
 
+    /// Increments and pairs have keys of their own.
     Optional<String> request(Availability.Kind kind, String key) {
         return switch (kind) {
             case READ ->
                     perform((process, now) -> script.read(process, key, now), ModeClient::send);
             case WRITE -> put(key, (session, value) -> session.put(key, value));
             case GENERATED_KEY -> put(key, (session, value) -> session.putNumbered(key, value));
+            case INCREMENT ->
+                    perform(
+                            (process, now) ->
+                                    script.write(
+                                            process,
+                                            ClientOperation.Kind.PUT,
+                                            IncrementCheck.KEY,
+                                            now),
+                            (session, _) ->
+                                    Answer.ofWrite(
+                                            ((SqlSession) session).increment(IncrementCheck.KEY)));
             case SEVERAL_ROWS -> putPair();
         };
     }
 
-    Optional<String> putPair() {
+    private Optional<String> putPair() {
         String key = PairCheck.PREFIX + recorder.newProcess();
         return put(key, (session, value) -> session.putAll(PairCheck.rowsOf(key), value));
     }
@@ -78,6 +92,9 @@ final class ModeClient implements AutoCloseable {
     Optional<String> finalRead(String key) {
         BiFunction<Long, Long, ClientOperation> read =
                 (process, now) -> script.finalRead(process, key, now);
+        if (key.equals(IncrementCheck.KEY))
+            return perform(
+                    read, (session, _) -> new Answer(Result.OK, ((SqlSession) session).count(key)));
         ClientOperation write = pairs.get(key);
         if (write == null) return perform(read, ModeClient::send);
         AtomicBoolean isAllowed = new AtomicBoolean();

@@ -9,12 +9,16 @@ import io.capstan.client.net.ClusterPlacements;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.policy.AccessMode;
+import io.capstan.core.policy.Availability;
 import io.capstan.core.policy.Frontend;
 import io.capstan.core.policy.FrontendCard;
+import io.capstan.verify.judge.IncrementCheck;
 import io.capstan.verify.judge.TableLayout;
+import io.capstan.verify.live.wire.SqlSession;
 import io.capstan.verify.live.wire.WireFailure;
 import io.capstan.verify.live.wire.WireSession;
 import java.time.Duration;
@@ -75,18 +79,26 @@ public final class WireTable {
                     WireSession.open(
                             frontend, cluster.frontendAddress(1), AccessMode.DEFAULT, PATIENCE)) {
                 session.createTable(options);
+                FrontendCard card = cardOf.apply(newestTable(client).policy());
+                if (!card.promisesOf(Availability.Kind.INCREMENT).isEmpty())
+                    ((SqlSession) session)
+                            .createCounter(
+                                    IncrementCheck.KEY,
+                                    !card.table().policy().has(Trait.TRANSACTIONS));
+                created = Optional.of(new Created(cluster, newestTable(client), card));
             }
-            TableEntry entry =
-                    client.tables().stream()
-                            .filter(this::canHoldRows)
-                            .max(Comparator.comparingLong(table -> table.id().value()))
-                            .orElseThrow();
-            created = Optional.of(new Created(cluster, entry, cardOf.apply(entry.policy())));
         } catch (CapstanException | WireFailure e) {
             throw new LiveRunException(
                     "cannot create the table through " + frontend.word() + ": " + e.getMessage(),
                     e);
         }
+    }
+
+    private TableEntry newestTable(CapstanClient client) {
+        return client.tables().stream()
+                .filter(this::canHoldRows)
+                .max(Comparator.comparingLong(table -> table.id().value()))
+                .orElseThrow();
     }
 
     private boolean canHoldRows(TableEntry table) {

@@ -27,7 +27,7 @@ public final class SqlSession implements WireSession, TransactionWorkload.Rows {
 
     private final Connection connection;
 
-    public SqlSession(Address node, String mode, Duration timeout) {
+    SqlSession(Address node, String mode, Duration timeout) {
         Properties settings = new Properties();
         settings.setProperty("user", "capstan");
         settings.setProperty("sslmode", "disable");
@@ -49,7 +49,7 @@ public final class SqlSession implements WireSession, TransactionWorkload.Rows {
                         .map(option -> option.getKey() + " = '" + option.getValue() + "'")
                         .collect(Collectors.joining(", ", " WITH (", ")"));
         update(
-                "CREATE TABLE verify (k text PRIMARY KEY, v text, n bigserial)"
+                "CREATE TABLE verify (k text PRIMARY KEY, v text, n bigserial, c bigint DEFAULT 0)"
                         + (options.isEmpty() ? "" : with));
     }
 
@@ -115,6 +115,21 @@ public final class SqlSession implements WireSession, TransactionWorkload.Rows {
                     keys.forEach(key -> rows.put(key, value));
                     return true;
                 });
+    }
+
+    /// `merges`: whether the table needs to be told that the column is a counter.
+    public void createCounter(String key, boolean merges) {
+        if (merges) update("ALTER TABLE verify SET (counters = 'c')");
+        put(key, "");
+    }
+
+    /// False if the row was not found.
+    public boolean increment(String key) {
+        return update("UPDATE verify SET c = c + 1 WHERE k = ?", key) > 0;
+    }
+
+    public Optional<String> count(String key) {
+        return Optional.ofNullable(query("SELECT k, c FROM verify WHERE k = ?", key).get(key));
     }
 
     /// The isolation that the card calls the default is not named, so that the run tests this too.

@@ -1,0 +1,65 @@
+package io.capstan.core.policy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.consistency.TablePolicy;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// The cards of tables that SQL and the gateways keep. `docs/use/guarantees.md` has whole ones.
+class FrontendCardTest {
+    @Test
+    void aSqlTableNamesTheIsolationOfSql() {
+        assertThat(card("sql.shop", "replicas=3"))
+                .contains("READ COMMITTED by default")
+                .doesNotContain("strictly");
+    }
+
+    @Test
+    void anOlderTableWithTheNameOfAGatewayKeepsItsCard() {
+        assertThat(card("cql.old", "replicas=3")).contains("strictly serializable");
+    }
+
+    @Test
+    void aSqlWriteNeedsTheReplicasOfARead() {
+        FrontendCard card =
+                Frontend.SQL.card(
+                        table("replication=quorum conflict=lww read_quorum=3 write_quorum=1"));
+        assertThat(card.promisesOf(Availability.Kind.WRITE))
+                .singleElement()
+                .matches(write -> write.needs().replicas() == 3);
+    }
+
+    @Test
+    void aFloorRemovesTheWeakMode() {
+        Guarantees table = table("consistency_floor=linearizable");
+        assertThat(Frontend.SQL.card(table).modes()).allMatch(AccessMode::isLinearizable);
+        assertThat(Frontend.ETCD.card(table).modes()).allMatch(AccessMode::isLinearizable);
+    }
+
+    @Test
+    void oneReplicaServesBoundedReadsOnlyUntilTheBound() {
+        assertThat(card("sql.shop", "consistency=bounded(1h)"))
+                .containsPattern("1 of 3 replicas[^;]*, reads for up to 1h");
+    }
+
+    @Test
+    void theTextFollowsThePromises() {
+        assertThat(Frontend.ETCD.card(table("replicas=3")).claimingAvailability().format("keys"))
+                .contains(
+                        "a side with any node serves reads, writes, transactions and serializable reads");
+    }
+
+    private static String card(String name, String options) {
+        return GuaranteeCard.format(name, table(options));
+    }
+
+    private static Guarantees table(String text) {
+        TreeMap<String, String> options = new TreeMap<>();
+        for (String option : text.split(" ", -1))
+            options.put(option.split("=", 2)[0], option.split("=", 2)[1]);
+        TablePolicy policy = ((PolicyCheck.Accepted) PolicyOptions.parse(options)).policy();
+        return ((ParseResult.Value<Guarantees>) Guarantees.of(policy)).value();
+    }
+}
