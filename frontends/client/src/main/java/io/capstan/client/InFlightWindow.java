@@ -126,7 +126,10 @@ final class InFlightWindow {
         if (pending == null) return Optional.empty();
         pending.number = isPoll(pending) ? ++lastPollNumber : ++lastNumber;
         sentLike(pending).put(pending.number, pending);
-        pending.number(pending.asksTime() ? timeQuery(pending) : request(pending, seen));
+        pending.number(
+                pending.asksTime()
+                        ? timeQuery(pending)
+                        : request(pending, pending.token == null ? seen : pending.token));
         return Optional.of(pending);
     }
 

@@ -89,6 +89,7 @@ final class OpenRequests {
                 new PendingRequest(
                         ticket, request, new LevelChoice(request.levels()), begun, now, deadline);
         pending.requester = requester;
+        pending.token = session.substitute;
         if (asksTime) pending.askTime();
         add(pending);
         return ticket;

@@ -5,6 +5,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
+import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -73,6 +74,9 @@ final class PendingRequest {
     Bytes encoded = Bytes.EMPTY;
 
     Requester requester = Requester.FOREGROUND;
+
+    /// What it carries in place of the session's token, if anything.
+    @Nullable SessionToken token;
 
     /// How often it was sent, at all levels together.
     int attempts;

@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// What a session has seen so far, as the token that its next requests carry. It only grows, unless
 /// it is told to [forget][#forget].
@@ -32,7 +34,21 @@ public final class Session {
 
     private SessionToken token = SessionToken.NONE;
 
+    @Nullable SessionToken substitute;
+
     Session() {}
+
+    /// Lets the request that `submit` starts carry `other` instead. The session learns only from
+    /// its answer.
+    @Internal
+    public long submitWith(SessionToken other, LongSupplier submit) {
+        substitute = other;
+        try {
+            return submit.getAsLong();
+        } finally {
+            substitute = null;
+        }
+    }
 
     public SessionToken token() {
         return token;

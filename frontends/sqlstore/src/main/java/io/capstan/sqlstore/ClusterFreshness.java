@@ -3,6 +3,7 @@ package io.capstan.sqlstore;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.SnapshotFreshness;
 import io.capstan.core.id.TableId;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.store.KvFreshness;
 import java.util.List;
 import java.util.function.Supplier;
@@ -75,5 +76,13 @@ final class ClusterFreshness implements KvFreshness, SnapshotFreshness {
     @Override
     public boolean seemsSplit(TableId table) {
         return copies.seemsSplit(table);
+    }
+
+    @Override
+    public boolean hasDistantLeaders() {
+        List<String> names = tables();
+        return names.stream()
+                .anyMatch(name ->
+                        KeyspaceNames.isDirectory(name) && !names.contains(Keyspaces.mainOf(name)));
     }
 }

@@ -34,6 +34,7 @@ import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.KvSubscription;
@@ -166,7 +167,14 @@ public final class ClusterStore implements KvDatabase {
 
     @Override
     public void require(Feature feature, String what) {
+        if (keyspaces.version.has(feature)) return;
         keyspaces.run(() -> client.requireActive(feature, what));
+        keyspaces.version.raise(feature.since());
+    }
+
+    @Override
+    public KvReplicas replicas() {
+        return new ClusterReplicas(client, keyspaces, copies);
     }
 
     @Override

@@ -9,9 +9,9 @@ import io.capstan.client.net.Directories;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Placement;
@@ -47,11 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// that in its catalog. So the other tables of a database are cached only together with the main
 /// table to which they belong.
 public final class Keyspaces {
-    /// A node without a majority must still find its quorum tables, and soon.
-    private static final ReadOptions NEWEST_AT_HAND =
-            ReadOptions.at(Consistency.LINEARIZABLE)
-                    .orElse(Consistency.EVENTUAL)
-                    .withDeadline(Duration.ofMillis(600));
+    private static final String SYSTEM = "system";
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
@@ -59,11 +55,16 @@ public final class Keyspaces {
 
     private final CapstanClient client;
     private final ProtocolRegistry protocols;
+    final LeaderWatches watches;
+    final KnownVersion version;
+    private volatile List<Keyspace> lastListed = List.of();
     private volatile Map<String, Table> tables = new ConcurrentHashMap<>();
 
     public Keyspaces(CapstanClient client, ProtocolRegistry protocols) {
         this.client = client;
         this.protocols = protocols;
+        watches = new LeaderWatches(client.runtime());
+        version = new KnownVersion(client);
     }
 
     ProtocolRegistry protocols() {
@@ -117,8 +118,18 @@ public final class Keyspaces {
         return asKeyspaces(client.tables());
     }
 
+    /// Every login calls it, so the node also learns the cluster's version here.
     List<Keyspace> allAtHand() {
-        return asKeyspaces(readCatalog(options -> client.catalog(options).tables()));
+        var _ = version.has(Feature.LOCAL_STATEMENTS);
+        try {
+            List<Keyspace> listed =
+                    asKeyspaces(readCatalog(options -> client.catalog(options).tables()));
+            lastListed = listed;
+            return listed;
+        } catch (CapstanException failure) {
+            if (lastListed.isEmpty() || !watches.isSilent(SYSTEM)) throw failure;
+            return lastListed;
+        }
     }
 
     private List<Keyspace> asKeyspaces(List<TableEntry> all) {
@@ -130,22 +141,26 @@ public final class Keyspaces {
     }
 
     /// A busy node can miss the short deadline. It then gets the usual one.
-    private static <T> T readCatalog(Function<ReadOptions, T> read) {
+    private <T> T readCatalog(Function<ReadOptions, T> read) {
         try {
-            return read.apply(NEWEST_AT_HAND);
+            return watches.readAtHand(SYSTEM, client.systemTable(), read);
         } catch (CapstanException failure) {
-            if (failure.retryAfter().isPresent()) throw failure;
-            return read.apply(NEWEST_AT_HAND.withDeadline(CapstanClient.DEFAULT_DEADLINE));
+            if (failure.retryAfter().isPresent()
+                    || (watches.isSilent(SYSTEM) && !failure.is(ErrorCode.UNKNOWN_TABLE)))
+                throw failure;
+            return read.apply(LeaderWatches.secondAttempt(CapstanClient.DEFAULT_DEADLINE));
         }
     }
 
     /// The second attempt is for a busy node, and for a table that was dropped and created again.
     Optional<Row> getNewestAtHand(String name, Bytes key) {
         try {
-            return call(() -> table(name).get(key, NEWEST_AT_HAND));
+            return call(() ->
+                    watches.readAtHand(
+                            name, table(name), options -> table(name).get(key, options)));
         } catch (KvException failure) {
-            if (failure.isOverload()) throw failure;
-            return call(() -> table(name).get(key, NEWEST_AT_HAND.withDeadline(SECOND_ATTEMPT)));
+            if (failure.isOverload() || watches.isSilent(name)) throw failure;
+            return call(() -> table(name).get(key, LeaderWatches.secondAttempt(SECOND_ATTEMPT)));
         }
     }
 

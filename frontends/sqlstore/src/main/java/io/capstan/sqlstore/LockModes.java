@@ -32,6 +32,7 @@ final class LockModes {
     }
 
     private boolean hasKeyModes() {
+        if (keyspaces.version.has(Feature.KEY_LOCKS)) return true;
         if (hasKeyModes || client.runtime().monotonicNanos() - checkedNanos < RECHECK_NANOS)
             return hasKeyModes;
         if (keyspaces.call(() -> client.seemsActive(Feature.KEY_LOCKS))) hasKeyModes = true;

@@ -35,6 +35,9 @@ final class TransactionShards {
     /// Reads see the transaction's own writes and locks of an original, but not in its copies.
     private boolean holdsOriginal;
 
+    /// A transaction tends to use the same partition of all directory tables.
+    private Bytes lastPartitionKey = Bytes.EMPTY;
+
     TransactionShards(VersionCopies copies, TransactionTables tables) {
         this.copies = copies;
         this.tables = tables;
@@ -52,6 +55,7 @@ final class TransactionShards {
     /// the check of the catalog must fail first, since only that repeats the statement.
     void visit(String keyspace, Bytes key) {
         lastKeys.put(keyspace, key);
+        if (KeyspaceNames.isDirectory(keyspace)) lastPartitionKey = key;
     }
 
     /// The commit will involve the shard of this key.
@@ -76,7 +80,12 @@ final class TransactionShards {
         if (value == null || holdsOriginal || !isSplit(keyspace) || !isOriginal(keyspace, key))
             return Optional.empty();
         return copies.find(
-                tables.get(keyspace), key, value, lastKeys.getOrDefault(keyspace, Bytes.EMPTY));
+                tables.get(keyspace),
+                key,
+                value,
+                lastKeys.getOrDefault(
+                        keyspace,
+                        KeyspaceNames.isDirectory(keyspace) ? lastPartitionKey : Bytes.EMPTY));
     }
 
     /// Whether checking this key would add a shard to the commit.

@@ -5,10 +5,15 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.TableVersionRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,8 +33,19 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class VersionCopies {
     private static final Duration ROUND = Duration.ofMillis(200);
 
-    /// The shards are listed at most so often, and only while statements run.
+    /// The shards are listed at most so often.
     private static final Duration MIN_LISTING_INTERVAL = Duration.ofSeconds(2);
+
+    /// Without statements they are listed this much later, so that a node knows them when its
+    /// region is cut off.
+    private static final long IDLE_LISTING_DELAY_NANOS = 3_000_000_000L;
+
+    /// The version rows of a directory table: two places, and those of a table that it is
+    /// replacing.
+    private static final int MAX_DIRECTORY_ORIGINALS = 4;
+
+    private static final ReadOptions AT_ANY_REPLICA =
+            ReadOptions.at(Consistency.EVENTUAL).withDeadline(Duration.ofSeconds(1));
 
     /// In a large cluster, the pause after a listing is this many times as long as the listing.
     private static final int LISTING_PAUSE_FACTOR = 100;
@@ -100,7 +116,8 @@ public final class VersionCopies {
         synchronized (missed) {
             if (missed.size() < MAX_MISSED) missed.put(copy, new Missed(table, original, value));
         }
-        return Optional.empty();
+        // Another node has probably written it, and the original may be far away.
+        return key.filter(_ -> KeyspaceNames.isDirectory(table.entry().name()));
     }
 
     void forget(Table table, Bytes key) {
@@ -111,7 +128,8 @@ public final class VersionCopies {
     public void maintain() {
         while (!stopped) {
             try {
-                if (used && client.runtime().monotonicNanos() - nextListingNanos >= 0) listShards();
+                if (client.runtime().monotonicNanos() - nextListingNanos
+                        >= (used ? 0 : IDLE_LISTING_DELAY_NANOS)) listShards();
             } catch (CapstanException _) {
                 // The last listing stays in use.
             }
@@ -144,6 +162,33 @@ public final class VersionCopies {
                                         * LISTING_PAUSE_FACTOR,
                                 MIN_LISTING_INTERVAL.toNanos(),
                                 MAX_LISTING_INTERVAL.toNanos());
+        if (found.isEmpty()) return;
+        for (TableEntry table : client.catalog(AT_ANY_REPLICA).tables())
+            if (found.containsKey(table.id()) && KeyspaceNames.isDirectory(table.name()))
+                copyAhead(table.name());
+    }
+
+    /// A partition needs its copy before its region is cut off, also if nobody has used it since.
+    private void copyAhead(String directory) {
+        try {
+            Table table = client.table(directory, AT_ANY_REPLICA);
+            Bytes prefix = StorageKeys.TABLE_VERSIONS;
+            for (Row original :
+                    table.page(
+                                    prefix,
+                                    prefix.prefixEnd(),
+                                    MAX_DIRECTORY_ORIGINALS,
+                                    Bytes.EMPTY,
+                                    AT_ANY_REPLICA)
+                            .rows()) {
+                if (TableVersionRow.fenceMode(original.value()) != null) continue;
+                for (Bytes start : shardsOf(table).starts()) {
+                    var _ = find(table, original.key(), original.value(), start);
+                }
+            }
+        } catch (CapstanException _) {
+            // The next listing tries again.
+        }
     }
 
     /// One transaction for each copy, so that a shard without a leader prevents only its own.

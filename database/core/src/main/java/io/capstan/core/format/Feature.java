@@ -148,6 +148,9 @@ public enum Feature {
     /// The row by which schema changes of SQL's tables run side by side. An older node would not
     /// wait for them.
     PARALLEL_SCHEMA_CHANGES(14),
+    /// SQL statements that rely on a lease of the catalog, lock tables at their own shards, and
+    /// read at a table's level. An older node's schema changes would not wait for them.
+    LOCAL_STATEMENTS(14),
     /// The rows that stop a table without transactions while SQL converts it. An older node would
     /// go on writing it.
     TABLE_FENCES(14),

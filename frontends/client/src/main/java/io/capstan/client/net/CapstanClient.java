@@ -20,6 +20,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.feed.FeedOptions;
@@ -413,6 +414,15 @@ public final class CapstanClient implements AutoCloseable {
 
     CompletionStage<RequestResult> submit(ClientRequest request) {
         return connection.submit(request);
+    }
+
+    CompletionStage<RequestResult> submit(ClientRequest request, SessionToken token) {
+        return connection.submit(request, connection.callerTrace(), connection.requester(), token);
+    }
+
+    @Internal
+    public SessionToken sessionToken() {
+        return connection.sessionToken();
     }
 
     /// The request's outcome with its receipt; throws unless it is done.

@@ -16,6 +16,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -282,6 +283,12 @@ final class ClientEventLoop implements AutoCloseable {
     /// The same for this requester, and as a part of this trace unless that is none.
     CompletableFuture<RequestResult> submit(
             ClientRequest given, TraceContext trace, Requester forWhom) {
+        return submit(given, trace, forWhom, SessionToken.NONE);
+    }
+
+    /// The same with this token in place of the session's, unless it is none.
+    CompletableFuture<RequestResult> submit(
+            ClientRequest given, TraceContext trace, Requester forWhom, SessionToken token) {
         ClientRequest request = withTrace(given, trace);
         CompletableFuture<RequestResult> future = runtime.newFuture();
         try {
@@ -299,7 +306,18 @@ final class ClientEventLoop implements AutoCloseable {
                         endNanos == Long.MAX_VALUE
                                 ? request
                                 : request.within(Duration.ofNanos(endNanos - now));
-                long ticket = core.submit(now, runtime.wallMillis(), bounded, forWhom);
+                long ticket =
+                        token.isNone()
+                                ? core.submit(now, runtime.wallMillis(), bounded, forWhom)
+                                : core.session()
+                                        .submitWith(
+                                                token,
+                                                () ->
+                                                        core.submit(
+                                                                now,
+                                                                runtime.wallMillis(),
+                                                                bounded,
+                                                                forWhom));
                 pending.put(ticket, future);
                 if (request.ask() instanceof Query && ++unsentReads >= MAX_UNSENT_READS)
                     sendFrames();
@@ -348,6 +366,11 @@ final class ClientEventLoop implements AutoCloseable {
     /// From any thread.
     String exportSession() {
         return onLoop(core::exportSession);
+    }
+
+    /// From any thread.
+    SessionToken sessionToken() {
+        return onLoop(() -> core.session().token());
     }
 
     /// From any thread.

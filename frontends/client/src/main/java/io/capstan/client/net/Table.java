@@ -9,6 +9,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -266,13 +267,25 @@ public final class Table {
     /// Any query; the keys of a get must lie in one shard.
     @Internal
     public CompletionStage<Outcome.Done> read(Query query, ReadOptions options) {
-        return ask(query, options, deadline(options))
+        return ask(query, options, deadline(options), SessionToken.NONE)
                 .thenApply(read -> CapstanClient.done(read.result()));
+    }
+
+    /// For a client that many users share: reads with the token of one of them, unless that is
+    /// none. It fails unless the outcome is done.
+    @Internal
+    public CompletionStage<RequestResult> readWithToken(
+            Query query, ReadOptions options, SessionToken token) {
+        return ask(query, options, deadline(options), token)
+                .thenApply(read -> {
+                    var unused = CapstanClient.done(read.result());
+                    return read.result();
+                });
     }
 
     /// Like [#read], with the receipt.
     CompletionStage<Response<Outcome.Done>> readWithReceipt(Query query, ReadOptions options) {
-        return ask(query, options, deadline(options))
+        return ask(query, options, deadline(options), SessionToken.NONE)
                 .thenCompose(read -> client.withReceipt(read.request(), read.result()));
     }
 
@@ -286,18 +299,19 @@ public final class Table {
 
     /// A read follows its table to a copy, whose default level may be another one. Only then does
     /// the client learn that level, so it reads again: the old one may be refused, or too weak.
-    private CompletionStage<Read> ask(Query query, ReadOptions options, Duration time) {
+    private CompletionStage<Read> ask(
+            Query query, ReadOptions options, Duration time, SessionToken token) {
         TableEntry asked = entry();
         List<Consistency> levels = options.levels(client.defaultLevel(asked));
         var request =
                 new ClientRequest(
                         asked.id(), ShardId.NONE, levels, replicaCount, query, trace, time);
-        return client.submit(request)
+        return client.submit(request, token)
                 .thenCompose(result -> {
                     if (id().equals(asked.id()) || options.levels(defaultLevel()).equals(levels))
                         return CompletableFuture.completedFuture(new Read(request, result));
                     long restMillis = time.minusNanos(result.elapsedNanos()).toMillis();
-                    return ask(query, options, Duration.ofMillis(Math.max(1, restMillis)));
+                    return ask(query, options, Duration.ofMillis(Math.max(1, restMillis)), token);
                 });
     }
 

@@ -73,7 +73,9 @@ final class FreshReads {
     boolean mustSettleBefore(TableEntry table, boolean locks) {
         if (!areWanted() || uncertainty.isSettled()) return false;
         if (locks) return !reads.isReadCommitted();
-        if (reads.usesCommitWait() || uncertainty.isFull()) return true;
+        if (reads.usesCommitWait()
+                || (uncertainty.isFull(false) && uncertainty.isFull(wanted().hasDistantLeaders())))
+            return true;
         return asksLeaders()
                 && (reads.hasSnapshot() || !isOnlyTable(table) || wanted().seemsSplit(table.id()));
     }

@@ -24,4 +24,9 @@ public interface SnapshotFreshness {
 
     /// A hint that saves a request.
     boolean seemsSplit(TableId table);
+
+    /// Whether the tables probably have leaders that are much further away than those of the reads.
+    default boolean hasDistantLeaders() {
+        return false;
+    }
 }

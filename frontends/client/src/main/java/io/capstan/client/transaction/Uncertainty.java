@@ -23,6 +23,11 @@ final class Uncertainty {
     /// The same once the kept rows have this size.
     private static final long MAX_BYTES = 1 << 20;
 
+    /// The limits where settling would leave the region.
+    private static final int MAX_REGIONAL_READS = 256;
+
+    private static final long MAX_REGIONAL_BYTES = 4 << 20;
+
     /// One request with its answer.
     record EarlierRead(TableId table, RowsToRead target, RowsRead answer) {
         RowsToRead.Recheck asRecheck() {
@@ -39,8 +44,10 @@ final class Uncertainty {
         return isSettled;
     }
 
-    boolean isFull() {
-        return reads.size() >= MAX_READS || bytes >= MAX_BYTES;
+    boolean isFull(boolean hasDistantLeaders) {
+        return hasDistantLeaders
+                ? reads.size() >= MAX_REGIONAL_READS || bytes >= MAX_REGIONAL_BYTES
+                : reads.size() >= MAX_READS || bytes >= MAX_BYTES;
     }
 
     /// Whether the time is known to include all earlier commits to the table.

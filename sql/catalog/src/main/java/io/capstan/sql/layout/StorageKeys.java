@@ -27,7 +27,7 @@ public final class StorageKeys {
     public static final Bytes SETTINGS = internal('p');
     public static final Bytes STATISTICS_SUMMARIES = internal('a');
     public static final Bytes COLUMN_STATISTICS = internal('d');
-    static final Bytes TABLE_VERSIONS = internal('t');
+    public static final Bytes TABLE_VERSIONS = internal('t');
     static final Bytes COPY_LISTS = internal('x');
     private static final Bytes SEQUENCE_COUNTERS = internal('s');
 

@@ -41,6 +41,16 @@ public record TableStorage(Keyspace keyspace, int id, List<String> options) {
                                 Collections.singletonMap(parts[0], parts[1])));
     }
 
+    /// Whether the table has transactions and a place of its own, which may be far from the
+    /// catalog.
+    public boolean isRegional() {
+        if (options.isEmpty() || !keyspace.transactional()) return false;
+        for (String option : options)
+            if (option.startsWith(Placement.PLACES)
+                    || option.startsWith(Placement.LEADER_PREFERENCE)) return true;
+        return isDirectory();
+    }
+
     public TableStorage withId(int newId) {
         return new TableStorage(keyspace, newId, options);
     }

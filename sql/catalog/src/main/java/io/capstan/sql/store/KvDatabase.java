@@ -69,6 +69,10 @@ public interface KvDatabase {
 
     KvShards shards();
 
+    default KvReplicas replicas() {
+        return KvReplicas.NONE;
+    }
+
     KvConversions conversions();
 
     /// Reads a row outside transactions; null if it is absent.

@@ -34,4 +34,9 @@ public interface KvFreshness {
 
     /// Fails with `STALE_SNAPSHOT` now, or no further read does. It can be suspended.
     default void settle() {}
+
+    /// Whether [#settle] would probably leave the region, and the reads do not.
+    default boolean hasDistantLeaders() {
+        return false;
+    }
 }

@@ -31,4 +31,7 @@ public interface WaitLimit {
 
     /// Throws [Suspension#NEEDS_THREAD] on the event loop. Call it before work that may take long.
     default void requireThread() {}
+
+    /// Tells the user why the statement has not ended yet.
+    default void explainWait(String reason) {}
 }

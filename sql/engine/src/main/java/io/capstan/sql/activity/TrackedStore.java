@@ -15,6 +15,7 @@ import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.KvSubscription;
@@ -58,6 +59,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     @Override
     public KvShards shards() {
         return store.shards();
+    }
+
+    @Override
+    public KvReplicas replicas() {
+        return store.replicas();
     }
 
     @Override

@@ -166,7 +166,8 @@ final class NestedStatements {
         try {
             return attempt(statement, frame, maxRows, rows);
         } catch (SqlException error) {
-            if (error.state().code().startsWith("42")) context.transaction().verifyCatalog();
+            if (error.state().code().startsWith("42"))
+                context.transaction().verifyCatalogAfter(error);
             if (error.state().isConstraintViolation())
                 context.transaction().requireLockedTablesUnchanged();
             throw error;

@@ -130,6 +130,7 @@ final class PlannedStatement implements PreparedStatement {
             requireAllowed();
             plan =
                     planning(() -> {
+                        lastPlan().rowPlan().ifPresent(RowPlan::announceTables);
                         context.transaction().verifyCatalogOnce();
                         return currentPlan();
                     });
@@ -237,7 +238,9 @@ final class PlannedStatement implements PreparedStatement {
                 first instanceof RowPlan rows
                         && rows.usesRelations()
                         && !rows.parameterTypes().equals(parameterTypes());
-        if (infersTypes) session.runner().verifyCatalogIfOld();
+        if (!infersTypes) return first;
+        ((RowPlan) first).announceTables();
+        session.runner().verifyCatalogIfOld();
         return first;
     }
 

@@ -11,6 +11,7 @@ import io.capstan.sql.expression.ExecutionStatistics;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.store.KvFreshness;
@@ -18,6 +19,7 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.LocalChecks;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
@@ -219,6 +221,7 @@ final class RowPlan implements Plan {
                     body instanceof Writing(DmlPlan plan)
                             ? plan.command()
                             : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
+        announceTables();
         for (int oid : bound.namedOids()) context.access().requireUsageFor(oid);
         if (bound.locksRows() && context.state().isInBlock()) requireLockableTables();
         if (!onlyReads()) context.allowStaging();
@@ -229,6 +232,15 @@ final class RowPlan implements Plan {
         }
         context.useRows(bound.relations());
         return bound.start(context, parameters);
+    }
+
+    /// Lets the transaction choose where it verifies the catalog.
+    void announceTables() {
+        LocalChecks local = context.transaction().local();
+        local.announce(callsRoutines());
+        for (Need need : bound.needs())
+            if (need.relation() instanceof StoredTable table && !table.isOfThePast())
+                local.use(table.definition());
     }
 
     /// The rest of the block would rely on a lock that does not exist.
@@ -281,8 +293,10 @@ final class RowPlan implements Plan {
     private void prepareToStream(StatementResult result, boolean mayComputeAhead) {
         KvFreshness freshness = context.transaction().store().freshness();
         if (mayComputeAhead && !bound.isVolatile() && !callsRoutines())
-            result.computeAhead(freshness::isUnsettled);
-        if (result.isComputing()) freshness.settle();
+            result.computeAhead(freshness);
+        if (!result.isComputing()) return;
+        var _ = context.transaction().local().verifyTables();
+        freshness.settle();
     }
 
     private StatementResult modify(DmlPlan plan, Execution execution) {

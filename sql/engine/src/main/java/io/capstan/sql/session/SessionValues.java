@@ -347,7 +347,7 @@ final class SessionValues
 
     @Override
     public Map<Integer, List<ColumnStatistics>> columnStatistics() {
-        return context.statistics().columns(context.settings().parsed().level());
+        return context.statistics().columns(context.database().levelAtHand());
     }
 
     @Override

@@ -73,7 +73,7 @@ final class ShownState {
 
     Map<Integer, StatisticsSummary> statistics() {
         if (statistics == null)
-            statistics = context.statistics().summaries(context.settings().parsed().level());
+            statistics = context.statistics().summaries(context.database().levelAtHand());
         return statistics;
     }
 }

@@ -2,6 +2,7 @@ package io.capstan.sql.session;
 
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.session.setting.Settings;
@@ -100,5 +101,10 @@ final class StatementDeadline implements WaitLimit {
     @Override
     public void requireThread() {
         loop.requireThread();
+    }
+
+    @Override
+    public void explainWait(String reason) {
+        settings.notice(Notice.warning(SqlState.WARNING, reason));
     }
 }

@@ -5,11 +5,11 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.spill.RowQueue;
+import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.type.Values;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +24,9 @@ final class StatementResult {
     private static final int MAX_ROWS_AHEAD = 256;
 
     private static final long MAX_BYTES_AHEAD = 1 << 20;
+
+    /// The only limit where the alternative is a request to another region.
+    private static final long MAX_REGIONAL_BYTES_AHEAD = 4 << 20;
 
     private final Deque<@Nullable Object[]> buffered = new ArrayDeque<>();
     private final String tag;
@@ -132,14 +135,15 @@ final class StatementResult {
         memory = statement;
     }
 
-    /// Computes a few more rows while the condition holds. The reader gets an error only when it
-    /// reaches that row.
-    void computeAhead(BooleanSupplier isWorthIt) {
+    /// Computes a few more rows while the snapshot is unsettled. The reader gets an error only when
+    /// it reaches that row.
+    void computeAhead(KvFreshness freshness) {
         try {
             while (source != null
-                    && buffered.size() < MAX_ROWS_AHEAD
-                    && bufferedBytes < MAX_BYTES_AHEAD
-                    && isWorthIt.getAsBoolean()) {
+                    && ((buffered.size() < MAX_ROWS_AHEAD && bufferedBytes < MAX_BYTES_AHEAD)
+                            || (bufferedBytes < MAX_REGIONAL_BYTES_AHEAD
+                                    && freshness.hasDistantLeaders()))
+                    && freshness.isUnsettled()) {
                 var _ = bufferOne();
             }
         } catch (SqlException error) {

@@ -182,9 +182,8 @@ final class StatementRunner {
             return statement.get();
         } catch (SqlException error) {
             context.deadline().requireThread();
-            // "No such table" and many other errors may only mean that the cached catalog is old.
             if (context.isRepeatable() && error.state() != SqlState.QUERY_CANCELED)
-                transaction.verifyCatalog();
+                transaction.verifyCatalogAfter(error);
             if (error.state().isConstraintViolation()) transaction.requireLockedTablesUnchanged();
             context.access().hideValuesIn(error);
             throw error;

@@ -113,6 +113,11 @@ public final class BoundStatement {
         return true;
     }
 
+    /// The privileges for all relations that it reads or writes.
+    public List<Need> needs() {
+        return needs;
+    }
+
     public void requirePrivileges(StatementContext context) {
         for (Need each : needs) context.require(each);
     }

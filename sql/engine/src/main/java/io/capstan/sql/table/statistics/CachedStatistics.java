@@ -27,7 +27,7 @@ final class CachedStatistics {
 
     /// With `ownRows` more, which the asking transaction has added.
     TableStatistics current(TableDefinition table, long ownRows, Database database) {
-        if (database.unixMicros() >= refreshAtMicros) refresh(table.oid(), database);
+        if (database.unixMicros() >= refreshAtMicros) refresh(table, database);
         Stored known = stored;
         long added = unreported.addedRows() + ownRows;
         return known.summary().countsRowsOf(table)
@@ -35,13 +35,13 @@ final class CachedStatistics {
                 : TableStatistics.UNKNOWN.plus(added);
     }
 
-    private void refresh(int tableOid, Database database) {
+    private void refresh(TableDefinition table, Database database) {
         database.waitLimit().requireThread();
         long startMicros = database.unixMicros();
         // Others go on with what is known, unless that is nothing.
         if (refreshAtMicros > 0) refreshAtMicros = startMicros + MIN_REFRESH_MICROS;
         try {
-            read(tableOid, new StoredStatistics(database));
+            read(table, new StoredStatistics(database));
         } catch (KvException _) {
             // What is known stays good enough.
         }
@@ -50,16 +50,16 @@ final class CachedStatistics {
         refreshAtMicros = now + Math.clamp(pauseMicros, MIN_REFRESH_MICROS, MAX_REFRESH_MICROS);
     }
 
-    private void read(int tableOid, StoredStatistics rows) {
+    private void read(TableDefinition table, StoredStatistics rows) {
         StatisticsSummary summary =
-                StatisticsSummary.decode(rows.readAtHand(StoredStatistics.Part.SUMMARY, tableOid));
+                StatisticsSummary.decode(rows.readAtHand(StoredStatistics.Part.SUMMARY, table));
         TableStatistics known = stored.statistics();
         remember(
                 summary,
                 summary.analyzedMicros() == known.analyzedMicros()
                         ? known.columns()
                         : ColumnStatisticsCodec.decode(
-                                rows.readAtHand(StoredStatistics.Part.COLUMNS, tableOid)));
+                                rows.readAtHand(StoredStatistics.Part.COLUMNS, table)));
     }
 
     private void remember(StatisticsSummary summary, List<ColumnStatistics> columns) {

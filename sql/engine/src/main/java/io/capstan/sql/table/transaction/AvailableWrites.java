@@ -98,7 +98,7 @@ public final class AvailableWrites {
     void commitAlone(Runnable endStore) {
         if (!hasEndedStore) endStore.run();
         hasEndedStore = true;
-        if (writes == null) writes = cellsFor(database.cachedCatalog());
+        if (writes == null) writes = cellsFor(database.recentCatalog());
         if (!writes.isEmpty()) store.write(writes);
     }
 

@@ -55,7 +55,7 @@ final class CatalogDifference {
             SqlCatalog before,
             SqlCatalog edited,
             Set<Integer> onlineOids) {
-        SqlCatalog after = withVersions(before, edited, database.versionAfter(before), onlineOids);
+        SqlCatalog after = withVersions(database, before, edited, onlineOids);
         for (TableDefinition table : edited.tables()) {
             if (NewFormats.needsTraits(table)
                     && !table.equals(before.entry(table.oid()).orElse(null)))
@@ -83,13 +83,16 @@ final class CatalogDifference {
     }
 
     private static SqlCatalog withVersions(
-            SqlCatalog before, SqlCatalog edited, long version, Set<Integer> onlineOids) {
+            Database database, SqlCatalog before, SqlCatalog edited, Set<Integer> onlineOids) {
+        long version = database.versionAfter(before);
         List<CatalogEntry> entries = new ArrayList<>(edited.entries());
         for (TableDefinition table : edited.tables()) {
             CatalogEntry old = before.entry(table.oid()).orElse(null);
             ObjectProperty disabled = ObjectProperty.DISABLED_FOREIGN_KEYS;
             if (table.equals(old)
-                    && !AccessList.isNarrowedForWriters(before, edited, table)
+                    // A revocation does not wait for a region that is cut off.
+                    && (!AccessList.isNarrowedForWriters(before, edited, table)
+                            || new RegionalLocks(database).isOutOfReach(table))
                     && before.childrenConcerningWriters(table.oid())
                             .equals(edited.childrenConcerningWriters(table.oid()))
                     && disabled.of(before, table.oid()).equals(disabled.of(edited, table.oid())))

@@ -16,6 +16,7 @@ import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.WaitLimit;
@@ -105,6 +106,36 @@ public final class Database {
     /// The newest catalog known without a read. It may be out of date.
     public SqlCatalog cachedCatalog() {
         return cache.get(name);
+    }
+
+    /// A catalog that is new enough for tables without transactions. It seldom needs a request, and
+    /// never a leader.
+    public SqlCatalog recentCatalog() {
+        return new CatalogLeases(this).recentVersion() > cachedCatalog().version()
+                ? computeSeparately(this::readCatalog)
+                : cachedCatalog();
+    }
+
+    /// Whether the catalog's leader was silent when the node last asked it.
+    public boolean isCutOff() {
+        return store.replicas().isCutOff(keyspace);
+    }
+
+    /// The level at which the engine's own rows can be read now: null unless the node is cut off.
+    public @Nullable Consistency levelAtHand() {
+        var _ = store.replicas().newestCatalogVersion(keyspace);
+        return isCutOff() ? Consistency.EVENTUAL : null;
+    }
+
+    /// Whether any node may run local statements.
+    boolean hasLocalStatements() {
+        if (store.replicas().equals(KvReplicas.NONE)) return false;
+        try {
+            store.require(Feature.LOCAL_STATEMENTS, "local statements");
+            return true;
+        } catch (KvException failure) {
+            return failure.kind() != KvException.Kind.UNSUPPORTED;
+        }
     }
 
     /// That of any database, read in a transaction of its own.
@@ -215,12 +246,16 @@ public final class Database {
 
     /// The catalog whose version row has this value in the transaction's snapshot.
     SqlCatalog readCatalog(KvTransaction transaction, @Nullable Bytes versionRow) {
+        return loadCatalog(transaction::scan, versionRow);
+    }
+
+    SqlCatalog loadCatalog(Function<KvScan, KvPage> source, @Nullable Bytes versionRow) {
         if (versionRow == null) return SqlCatalog.INITIAL;
         SqlCatalog cached = cachedCatalog();
         if (cached.version() == StoredCatalog.version(versionRow)) return cached;
         KvScan scan =
                 KvScan.ofPrefix(keyspace, StorageKeys.CATALOG_ENTRIES, KvCursor.MAX_PAGE_ROWS);
-        List<CatalogEntry> entries = definitions(new KvCursor(transaction::scan, scan).readAll());
+        List<CatalogEntry> entries = definitions(new KvCursor(source, scan).readAll());
         var catalog = new SqlCatalog(StoredCatalog.version(versionRow), entries);
         cache.offer(name, catalog);
         return catalog;

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvStaging;
 import java.util.List;
 import java.util.Map;
@@ -10,12 +11,14 @@ import org.jspecify.annotations.Nullable;
 public final class HiddenWrites {
     private final SqlTransaction transaction;
     private final KvStaging staging;
+    private final TableDefinition table;
     private final String keyspace;
 
-    HiddenWrites(SqlTransaction transaction, KvStaging staging, String keyspace) {
+    HiddenWrites(SqlTransaction transaction, KvStaging staging, TableDefinition table) {
+        this.table = table;
         this.transaction = transaction;
         this.staging = staging;
-        this.keyspace = keyspace;
+        this.keyspace = table.storage().keyspace().name();
     }
 
     /// See [KvStaging#thresholdRows].
@@ -26,6 +29,7 @@ public final class HiddenWrites {
     /// Returns false if the store cannot stage. A change of the table shows now, not after all
     /// rows.
     public boolean add(Map<Bytes, @Nullable Bytes> values) {
+        if (!values.isEmpty()) transaction.dependOnKey(table, values.keySet().iterator().next());
         transaction.verifyWrittenTables(true);
         return staging.stageHidden(keyspace, values);
     }

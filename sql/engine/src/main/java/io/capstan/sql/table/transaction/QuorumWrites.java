@@ -1,11 +1,8 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.layout.StorageKeys;
-import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
@@ -78,17 +75,7 @@ public final class QuorumWrites {
         if (held == null) return;
         Database database = transaction.database();
         TableDefinition table = held.table();
-        SqlCatalog known = transaction.schema().committed();
-        Bytes version =
-                database.store()
-                        .get(
-                                database.keyspace(),
-                                StorageKeys.CATALOG_VERSION,
-                                Consistency.EVENTUAL);
-        SqlCatalog newest =
-                StoredCatalog.version(version) > known.version()
-                        ? database.computeSeparately(database::readCatalog)
-                        : known;
+        SqlCatalog newest = database.recentCatalog();
         if (!table.storage().isKeyValueTable()
                 && !newest.entry(table.oid()).equals(Optional.of(table)))
             throw SchemaChange.conflict();

@@ -208,6 +208,14 @@ final class SchemaChecks {
         return result;
     }
 
+    /// Runs a read that verifies the newly written tables, but not the catalog.
+    <T extends @Nullable Object> T verifyTablesWith(Function<KvTransaction, T> read) {
+        unverified().forEach(row -> row.expect(store));
+        T result = read.apply(store);
+        verified.addAll(written);
+        return result;
+    }
+
     private void expectCatalog(SqlCatalog catalog) {
         long version = expectedVersion(catalog);
         store.expect(

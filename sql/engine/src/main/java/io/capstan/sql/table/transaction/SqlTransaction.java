@@ -8,7 +8,6 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StorageKeys;
-import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -64,6 +63,7 @@ public final class SqlTransaction {
     private final Isolation isolation;
     private final @Nullable Consistency level;
     private final SchemaChecks checks;
+    private final LocalChecks local;
     private final StatementReads reads;
     private final TableLocks tableLocks;
     private final TableDependencies dependencies;
@@ -101,13 +101,28 @@ public final class SqlTransaction {
         this.schema =
                 new TransactionCatalog(
                         database, store, isolation, checks, tableLocks, dependencies);
+        this.local =
+                new LocalChecks(
+                        database,
+                        store,
+                        checks,
+                        schema,
+                        tableLocks,
+                        isolation == Isolation.READ_COMMITTED
+                                && !(level instanceof Consistency.Eventual)
+                                && !(readOnly && level instanceof Consistency.Bounded));
         this.reads = new StatementReads(database.waitLimit());
         store.freshness().cover(this::readableKeyspaces);
     }
 
     /// Those in which its snapshots are fresh.
     public List<String> readableKeyspaces() {
-        return database.readable.with(schema.permanentCatalog());
+        List<String> regional = local.keyspacesToCover();
+        return regional.isEmpty() ? database.readable.with(schema.permanentCatalog()) : regional;
+    }
+
+    public LocalChecks local() {
+        return local;
     }
 
     /// Whether the present statement would start again after a stale snapshot. Schema changes do
@@ -209,6 +224,7 @@ public final class SqlTransaction {
         reads.clear();
         needsNoCatalogRead = false;
         checks.beginStatement();
+        local.beginStatement();
         quorumRows.clear();
         if (available != null) available.endStatement();
         store.beginStatement();
@@ -223,6 +239,7 @@ public final class SqlTransaction {
         if (isolation != Isolation.READ_COMMITTED) return;
         needsNoCatalogRead = false;
         checks.beginNestedStatement();
+        local.beginSnapshot();
         store.beginStatement();
         schema.followOtherSchemaChanges(heldSnapshots > 0);
     }
@@ -231,7 +248,8 @@ public final class SqlTransaction {
     /// resumes it; empty if the two can only share it.
     public Optional<Runnable> holdSnapshot(StatementView view) {
         if (isolation != Isolation.READ_COMMITTED) return Optional.empty();
-        verifyCatalogVersion();
+        if (!checks.wasVerifiedInStatement() && !needsNoCatalogRead && !local.verifyTables())
+            verifyCatalogInSnapshot();
         store.freshness().settle();
         KvSnapshot held = store.holdSnapshot().orElse(null);
         if (held == null) return Optional.empty();
@@ -241,6 +259,7 @@ public final class SqlTransaction {
         return Optional.of(() -> {
             heldSnapshots--;
             held.resume();
+            local.beginSnapshot();
             checks.resumeStatement(wasVerified);
         });
     }
@@ -329,6 +348,7 @@ public final class SqlTransaction {
                 && !table.storage().isTemporary()
                 && !KeyspaceNames.belongsToSql(keyspace.name()))
             database.readable.add(keyspace.name());
+        local.use(table);
         schema.useRows(table);
     }
 
@@ -392,6 +412,7 @@ public final class SqlTransaction {
 
     /// The same for row locks, which conflict with fewer table locks.
     public void dependOnLocks(TableDefinition table) {
+        local.use(table);
         if (table.storage().keyspace().transactional() && !table.storage().isTemporary())
             quorumWrites.noteTransactionalWrite();
         if (readsThePast) throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
@@ -399,7 +420,20 @@ public final class SqlTransaction {
                 || !(schema.committed().entry(table.oid()).orElse(null)
                         instanceof TableDefinition stored)) return;
         schema.dependOn(stored);
-        if (!protectsTables || !dependencies.protect(stored, store)) return;
+        if (!tableLocks.areInPartitions(stored)) protect(stored, Bytes.EMPTY);
+    }
+
+    /// The transaction is about to lock or write this key. A directory table is protected only now,
+    /// in the key's shard.
+    void dependOnKey(TableDefinition table, Bytes key) {
+        if (!tableLocks.areInPartitions(table)) return;
+        local.visit(table, key);
+        if (schema.committed().entry(table.oid()).orElse(null) instanceof TableDefinition stored)
+            protect(stored, key);
+    }
+
+    private void protect(TableDefinition stored, Bytes key) {
+        if (!protectsTables || !dependencies.protect(stored, key, store)) return;
         // The statement must see what the holder has committed.
         if (canRestartStatement() && tableLocks.mayRepeatStatement())
             throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the table was locked");
@@ -425,12 +459,19 @@ public final class SqlTransaction {
         return checks.verifyWith(schema.committed(), inBlock, read);
     }
 
+    /// The same for the rows of a table, whose own shards may be enough.
+    <T extends @Nullable Object> T read(TableDefinition table, Function<KvTransaction, T> read) {
+        return local.readsRegionally() && local.trustsLease()
+                ? local.read(TableVersionRow.of(table), read)
+                : read(read);
+    }
+
     /// The store has the rows that it has locked, so reading them needs no more checks than
     /// locking.
     List<@Nullable Bytes> getAll(TableDefinition table, List<Bytes> keys) {
         String keyspace = table.storage().keyspace().name();
         if (!checks.trustsRows(table, keys, schema.committed()))
-            return read(reader -> reader.getAll(keyspace, keys));
+            return read(table, reader -> reader.getAll(keyspace, keys));
         needsNoCatalogRead = true;
         return store.getAll(keyspace, keys);
     }
@@ -449,7 +490,7 @@ public final class SqlTransaction {
         T result =
                 checks.isTrusted(TableVersionRow.of(table), schema.committed())
                         ? lock.apply(store)
-                        : read(lock);
+                        : read(table, lock);
         dependencies.noteRowLock();
         return result;
     }
@@ -461,7 +502,8 @@ public final class SqlTransaction {
     public void requireLockedTablesUnchanged() {
         if (isolation != Isolation.READ_COMMITTED || schema.isChanging() || skipped.isOptimistic())
             return;
-        dependencies.requireUnchanged();
+        if (!checks.written().isEmpty() && !local.findsWrittenUnchanged())
+            dependencies.requireUnchanged();
     }
 
     /// Call it before a check over several rows fails. A lock ends with its leader, and others may
@@ -485,7 +527,7 @@ public final class SqlTransaction {
         if (isolation != Isolation.READ_COMMITTED
                 || keys.isEmpty()
                 || !TableVersionRow.existsFor(table)) return _ -> false;
-        return new KeyMoves(this, table.storage().keyspace().name()).watch(keys);
+        return new KeyMoves(this, table).watch(keys);
     }
 
     /// See [RowStore#locksWithoutRisk].
@@ -518,6 +560,16 @@ public final class SqlTransaction {
     /// Verifies the catalog with a read of its own, unless the statement has already done so.
     public void verifyCatalog() {
         if (needsNoCatalogRead || checks.isUpToDate()) return;
+        if (!local.verifyCatalog()) verifyCatalogInSnapshot();
+    }
+
+    /// "No such table" and many other errors may only mean that the cached catalog is old.
+    public void verifyCatalogAfter(SqlException error) {
+        if (needsNoCatalogRead || checks.isUpToDate()) return;
+        if (!local.confirms(error)) verifyCatalogInSnapshot();
+    }
+
+    private void verifyCatalogInSnapshot() {
         // Reading a key that never exists adds no conflict under SERIALIZABLE.
         var _ = read(reader -> reader.getAll(database.keyspace(), List.of(StorageKeys.prefix(0))));
     }
@@ -545,13 +597,7 @@ public final class SqlTransaction {
     /// Quorum tables must stay available while the catalog's shard has no leader.
     private void verifyCatalogAtAnyReplica() {
         if (needsNoCatalogRead || checks.isUpToDate()) return;
-        Bytes version =
-                database.store()
-                        .get(
-                                database.keyspace(),
-                                StorageKeys.CATALOG_VERSION,
-                                Consistency.EVENTUAL);
-        if (StoredCatalog.version(version) > schema.committed().version()) verifyCatalog();
+        if (!local.trustsLease()) verifyCatalogInSnapshot();
         needsNoCatalogRead = true;
     }
 
@@ -564,6 +610,7 @@ public final class SqlTransaction {
         rollbackTo(beforeStatement);
         store.beginStatement();
         store.freshness().pause();
+        if (local.adoptWithoutLeader()) return;
         if (schema.adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION))) return;
         if (!guessed) dependencies.awaitFences(suspects, schema.committed());
     }

@@ -10,8 +10,10 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
+import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.store.ScanSource;
 import java.util.Map;
 import java.util.Optional;
@@ -42,8 +44,13 @@ public record StoredStatistics(Database database) {
     }
 
     /// Needs no majority.
-    public @Nullable Bytes readAtHand(Part part, int tableOid) {
-        return database.store().getNewestAtHand(database.keyspace(), part.key(tableOid));
+    public @Nullable Bytes readAtHand(Part part, TableDefinition table) {
+        KvReplicas replicas = database.store().replicas();
+        Bytes key = part.key(table.oid());
+        return new CatalogLeases(database).isLocal(table) && replicas.allowsLocalStatements()
+                ? replicas.reads(CatalogLeases.REPLICA_DEADLINE)
+                        .getInOrder(database.keyspace(), key, ReadLevel.of(Consistency.EVENTUAL))
+                : database.store().getNewestAtHand(database.keyspace(), key);
     }
 
     /// That part of every table that has it, by oid.

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.core.Bytes;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.RelationDefinition;
@@ -57,9 +58,9 @@ final class TableDependencies {
 
     /// Makes schema changes and LOCK TABLE wait for the transaction. Returns whether it had to wait
     /// for one of them first.
-    boolean protect(TableDefinition table, KvTransaction store) {
+    boolean protect(TableDefinition table, Bytes key, KvTransaction store) {
         if (tableLocks.mode(table.oid()) != null) return false;
-        KvLocks.Sharing sharing = tableLocks.share(table.oid(), neededMode(table.oid()), store);
+        KvLocks.Sharing sharing = tableLocks.share(table, key, neededMode(table.oid()), store);
         if (sharing != KvLocks.Sharing.HELD_THROUGHOUT) checks.distrust(TableVersionRow.of(table));
         if (sharing != KvLocks.Sharing.REFUSED) return false;
         lockTable(table, neededMode(table.oid()));
@@ -112,7 +113,7 @@ final class TableDependencies {
         try {
             store.beginStatement();
             onlyLocked.forEach(row -> row.expect(store));
-            var _ = store.getAll(database.keyspace(), List.of(StorageKeys.prefix(0)));
+            var _ = store.getAll(onlyLocked.getFirst().keyspace(), List.of(StorageKeys.prefix(0)));
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.EXPECTATION_FAILED) throw failure;
             awaitFences(onlyLocked, committed);

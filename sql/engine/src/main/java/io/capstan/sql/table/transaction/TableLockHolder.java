@@ -2,7 +2,6 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
-import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvTransaction;
@@ -42,12 +41,18 @@ final class TableLockHolder {
     private static final int MAINTENANCE = WRITER_KEYS + 2;
 
     /// The keys of ROW EXCLUSIVE for one who `writes`, else of ROW SHARE.
-    record UserKeys(String keyspace, int oid, boolean writes) implements KvLocks.SharedKeys {
+    record UserKeys(LockPlace place, int oid, boolean writes) implements KvLocks.SharedKeys {
+        @Override
+        public String keyspace() {
+            return place.keyspace();
+        }
+
         @Override
         public List<Bytes> keys() {
             return IntStream.concat(
                             IntStream.range(0, writes ? WRITER_KEYS : 0), IntStream.of(ROW_LOCKERS))
-                    .mapToObj(number -> StorageKeys.tableLock(oid, number))
+                    .boxed()
+                    .flatMap(number -> place.keys(oid, number).stream())
                     .toList();
         }
     }
@@ -55,12 +60,14 @@ final class TableLockHolder {
     private final Database database;
     private final KvTransaction transaction;
     private final int preferredKey;
+    private LockPlace place;
     private boolean waits;
     private long timeoutMillis;
 
     /// Holders with different `spread` tend to wait for different writers' keys.
     TableLockHolder(Database database, long spread) {
         this.database = database;
+        this.place = LockPlace.ofFirstShard(database.keyspace());
         this.preferredKey = Math.floorMod(spread, WRITER_KEYS);
         this.transaction =
                 database.store().begin(Isolation.READ_COMMITTED, false, null, new Limit());
@@ -70,7 +77,13 @@ final class TableLockHolder {
     /// Goes from the mode `held` to a stronger one, and returns false if it is not available in
     /// time. Even without `wait`, it outwaits the locks that nodes keep for writers that have
     /// ended.
-    boolean lock(int oid, @Nullable TableLockMode held, TableLockMode mode, boolean wait) {
+    boolean lock(
+            LockPlace where,
+            int oid,
+            @Nullable TableLockMode held,
+            TableLockMode mode,
+            boolean wait) {
+        place = where;
         long lingerMillis = mode.excludesWriters() ? transaction.locks().lingerMillis() : 0;
         waits = wait || lingerMillis > 0;
         timeoutMillis = wait ? database.waitLimit().lockTimeoutMillis() : lingerMillis;
@@ -91,7 +104,8 @@ final class TableLockHolder {
 
     /// For a holder of SHARE that is about to release it: whether it is the last one.
     boolean isOnlyHolder(int oid) {
-        return lock(List.of(StorageKeys.tableLock(oid, MAINTENANCE)), LockMode.EXCLUSIVE, false);
+        place = LockPlace.ofFirstShard(database.keyspace());
+        return lock(place.keys(oid, MAINTENANCE), LockMode.EXCLUSIVE, false);
     }
 
     void release() {
@@ -107,25 +121,24 @@ final class TableLockHolder {
     }
 
     private boolean lockAllWriterKeys(int oid) {
-        return lock(new UserKeys(database.keyspace(), oid, true).keys(), LockMode.SHARED, waits);
+        return lock(new UserKeys(place, oid, true).keys(), LockMode.SHARED, waits);
     }
 
     private boolean lockFreeWriterKey(int oid) {
         for (int number = 0; number < WRITER_KEYS; number++) {
-            if (lock(List.of(StorageKeys.tableLock(oid, number)), LockMode.EXCLUSIVE, false))
-                return true;
+            if (lock(place.keys(oid, number), LockMode.EXCLUSIVE, false)) return true;
         }
         return lock(oid, preferredKey, LockMode.EXCLUSIVE);
     }
 
     private boolean lock(int oid, int number, LockMode mode) {
-        return lock(List.of(StorageKeys.tableLock(oid, number)), mode, waits);
+        return lock(place.keys(oid, number), mode, waits);
     }
 
     private boolean lock(List<Bytes> keys, LockMode mode, boolean wait) {
         try {
-            if (wait) transaction.lockAll(database.keyspace(), keys, mode);
-            else for (Bytes key : keys) transaction.lockNoWait(database.keyspace(), key, mode);
+            if (wait) transaction.lockAll(place.keyspace(), keys, mode);
+            else for (Bytes key : keys) transaction.lockNoWait(place.keyspace(), key, mode);
             return true;
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw failure;

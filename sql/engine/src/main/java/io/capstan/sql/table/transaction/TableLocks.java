@@ -1,7 +1,9 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableDefinition;
@@ -55,6 +57,10 @@ public final class TableLocks {
     private @Nullable Request postponed;
     private final Map<Integer, TableLockMode> shared = new TreeMap<>();
     private @Nullable KvTransaction sharer;
+
+    /// Where `sharer` has asked for the lock of each table.
+    private final Map<Integer, LockPlace> places = new TreeMap<>();
+
     private BooleanSupplier isRepeatable = () -> false;
     private boolean mayPostpone;
     private boolean heldBeforeStatement;
@@ -124,11 +130,14 @@ public final class TableLocks {
 
     /// Takes ROW SHARE or ROW EXCLUSIVE together with the node's other sessions, without waiting
     /// for a holder.
-    KvLocks.Sharing share(int oid, TableLockMode mode, KvTransaction transaction) {
+    KvLocks.Sharing share(
+            TableDefinition table, Bytes key, TableLockMode mode, KvTransaction transaction) {
+        int oid = table.oid();
         TableLockMode before = shared.get(oid);
         if (before == mode || before == TableLockMode.ROW_EXCLUSIVE)
             return KvLocks.Sharing.HELD_THROUGHOUT;
         sharer = transaction;
+        places.computeIfAbsent(oid, _ -> new RegionalLocks(database).near(table, key));
         KvLocks.Sharing result = transaction.locks().share(keysOf(oid, mode));
         if (result != KvLocks.Sharing.REFUSED) {
             shared.put(oid, mode);
@@ -137,9 +146,15 @@ public final class TableLocks {
         return result;
     }
 
+    /// Whether the place of a writer's lock depends on its rows.
+    boolean areInPartitions(TableDefinition table) {
+        return KeyspaceNames.isDirectory(table.storage().keyspace().name())
+                && database.store().replicas().allowsLocalStatements();
+    }
+
     private KvLocks.SharedKeys keysOf(int oid, TableLockMode mode) {
         return new TableLockHolder.UserKeys(
-                database.keyspace(), oid, mode == TableLockMode.ROW_EXCLUSIVE);
+                Objects.requireNonNull(places.get(oid)), oid, mode == TableLockMode.ROW_EXCLUSIVE);
     }
 
     void unshareUnless(IntPredicate isNeeded) {
@@ -158,6 +173,7 @@ public final class TableLocks {
     void ended(KvTransaction transaction) {
         if (!transaction.equals(sharer)) return;
         shared.clear();
+        places.clear();
         sharer = null;
         publish(null);
     }
@@ -183,7 +199,11 @@ public final class TableLocks {
         boolean postpones = wait == Wait.ALONE_IF_POSSIBLE && mayPostpone && mayRepeatStatement();
         publish(new Entry(relation.oid(), mode, false));
         try {
-            if (acquire(relation.oid(), wanted, postpones ? Wait.NEVER : wait)) {
+            if (acquire(
+                    placesOf(relation, wanted, wait),
+                    relation.oid(),
+                    wanted,
+                    postpones ? Wait.NEVER : wait)) {
                 fences.strengthen(relation.oid(), wanted);
                 held.put(relation.oid(), wanted);
                 return;
@@ -195,13 +215,31 @@ public final class TableLocks {
         throw refusal(relation, wait, postpones);
     }
 
+    private List<LockPlace> placesOf(RelationDefinition relation, TableLockMode mode, Wait wait) {
+        LockPlace central = LockPlace.ofFirstShard(database.keyspace());
+        if (!(relation instanceof TableDefinition table)
+                || !table.storage().isRegional()
+                || !database.hasLocalStatements()) return List.of(central);
+        var regional = new RegionalLocks(database);
+        if (mode.conflictsWith(TableLockMode.SHARE_UPDATE_EXCLUSIVE))
+            regional.awaitShards(table, wait != Wait.NEVER);
+        LockPlace own =
+                mode.excludesWriters()
+                        ? regional.everywhere(table)
+                        : places.getOrDefault(table.oid(), central);
+        return own.equals(central) ? List.of(central) : List.of(own, central);
+    }
+
     /// A request takes several keys, and can deadlock with a holder that asks for a stronger mode.
     /// If it is the session's only one, it starts again and nobody notices.
-    private boolean acquire(int oid, TableLockMode mode, Wait wait) {
+    private boolean acquire(List<LockPlace> where, int oid, TableLockMode mode, Wait wait) {
         for (int attempt = 1; ; attempt++) {
             if (holder == null) holder = new TableLockHolder(database, token);
             try {
-                return holder.lock(oid, held.get(oid), mode, wait != Wait.NEVER);
+                for (LockPlace place : where)
+                    if (!holder.lock(place, oid, held.get(oid), mode, wait != Wait.NEVER))
+                        return false;
+                return true;
             } catch (KvException failure) {
                 if (failure.kind() != KvException.Kind.DEADLOCK) throw failure;
                 if (!held.isEmpty() || attempt == MAX_ATTEMPTS) {

@@ -313,10 +313,12 @@ public final class TransactionCatalog {
         tableLocks.fences().endWithCommit(store);
         SqlCatalog published = change.publish(permanentCatalog());
         catalogLock.recordCommit(committed, published);
+        boolean affectsLeases = new CatalogLeases(database).areAffected(committed, published);
         store.commit();
         tableLocks.ended(store);
         database.endSchemaChange(committed, published);
         database.temporary().commit(published);
         change.committed(published);
+        if (affectsLeases) database.store().replicas().awaitCatalogLeases();
     }
 }

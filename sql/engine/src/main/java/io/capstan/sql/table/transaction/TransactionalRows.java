@@ -33,7 +33,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public KvPage scan(KvScan scan) {
-        return transaction.read(store -> store.scan(scan));
+        return transaction.read(table, store -> store.scan(scan));
     }
 
     @Override
@@ -43,13 +43,13 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public KvPendingPart startScan(RowsToRead.Part part) {
-        return transaction.read(store -> store.startScan(keyspace(), part));
+        return transaction.read(table, store -> store.startScan(keyspace(), part));
     }
 
     @Override
     public KvPage scanVerified(KvScan scan) {
         transaction.schema().relyOnAbsence(scan.from());
-        return transaction.read(store -> store.scanVerified(scan));
+        return transaction.read(table, store -> store.scanVerified(scan));
     }
 
     @Override
@@ -84,6 +84,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     @Override
     public boolean locksWithoutRisk(Bytes key, RowLock lock) {
         prepareToLock();
+        transaction.dependOnKey(table, key);
         var tried = new RowLock(true, lock.concernsKey(), RowLock.WaitPolicy.NOWAIT);
         return transaction
                         .reads()
@@ -119,6 +120,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     private List<@Nullable Bytes> acquire(List<Bytes> keys, RowLock lock) {
         prepareToLock();
+        if (!keys.isEmpty()) transaction.dependOnKey(table, keys.getFirst());
         KvTransaction.LockMode mode = modeOf(lock);
         // No commit would wait for those who keep a key, so this lock cannot be skipped.
         if (lock.concernsKey() && !transaction.stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;
@@ -192,6 +194,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public void write(Map<Bytes, @Nullable Bytes> values) {
+        if (!values.isEmpty()) transaction.dependOnKey(table, values.keySet().iterator().next());
         values.forEach((key, value) -> {
             if (value == null) transaction.store().delete(keyspace(), key);
             else transaction.store().put(keyspace(), key, value);
@@ -203,7 +206,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
         return transaction
                 .store()
                 .staging()
-                .map(staging -> new HiddenWrites(transaction, staging, keyspace()));
+                .map(staging -> new HiddenWrites(transaction, staging, table));
     }
 
     @Override
@@ -213,13 +216,13 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public void recordMove(Bytes key) {
-        if (TableVersionRow.existsFor(table)) new KeyMoves(transaction, keyspace()).record(key);
+        if (TableVersionRow.existsFor(table)) new KeyMoves(transaction, table).record(key);
     }
 
     @Override
     public boolean anyMoved(List<Bytes> keys) {
         return TableVersionRow.existsFor(table)
-                && new KeyMoves(transaction, keyspace()).anySinceSnapshot(keys);
+                && new KeyMoves(transaction, table).anySinceSnapshot(keys);
     }
 
     private String keyspace() {

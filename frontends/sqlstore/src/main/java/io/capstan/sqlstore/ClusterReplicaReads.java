@@ -1,0 +1,103 @@
+package io.capstan.sqlstore;
+
+import io.capstan.client.RequestResult;
+import io.capstan.client.Requests;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Result;
+import io.capstan.core.shard.Position;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvReplicaReads;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.ReadLevel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the newest rows of replicas, and compares the positions of their answers.
+final class ClusterReplicaReads implements KvReplicaReads {
+    /// The most reads of one call that are in progress at once; the others follow.
+    private static final int MAX_CONCURRENT_READS = 256;
+
+    private final Keyspaces keyspaces;
+    private final LevelReads reads;
+    private final Duration deadline;
+    private final Map<ShardId, Position> ofRows = new TreeMap<>();
+    private final Map<ShardId, Position> latest = new TreeMap<>();
+
+    ClusterReplicaReads(Keyspaces keyspaces, LevelReads reads, Duration deadline) {
+        this.keyspaces = keyspaces;
+        this.reads = reads;
+        this.deadline = deadline;
+    }
+
+    /// One request for each key, because one for several shards would need a snapshot.
+    @Override
+    public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys, ReadLevel level) {
+        List<@Nullable Bytes> values = new ArrayList<>();
+        while (values.size() < keys.size()) {
+            List<CompletionStage<RequestResult>> started =
+                    keys.subList(values.size(), keys.size()).stream()
+                            .limit(MAX_CONCURRENT_READS)
+                            .map(key -> start(keyspace, Requests.get(key), level))
+                            .toList();
+            for (var read : started) values.add(LevelReads.value(finishUnchanged(read, level)));
+        }
+        return values;
+    }
+
+    @Override
+    public KvPage scan(KvScan scan, ReadLevel level) {
+        return LevelReads.page(
+                scan,
+                finishUnchanged(start(scan.keyspace(), LevelReads.query(scan), level), level));
+    }
+
+    @Override
+    public @Nullable Bytes getInOrder(String keyspace, Bytes key, ReadLevel level) {
+        return LevelReads.value(finishInOrder(start(keyspace, Requests.get(key), level), level));
+    }
+
+    @Override
+    public int shards() {
+        return latest.size();
+    }
+
+    private CompletionStage<RequestResult> start(String keyspace, Query query, ReadLevel level) {
+        return keyspaces.call(() -> reads.start(keyspaces.table(keyspace), query, level, deadline));
+    }
+
+    private Outcome.Done finishUnchanged(CompletionStage<RequestResult> read, ReadLevel level) {
+        Outcome.Done answer = finishInOrder(read, level);
+        requireUnchanged(answer.shard(), answer.position());
+        if (answer.result() instanceof Result.Rows rows)
+            rows.earlierPositions().forEach(this::requireUnchanged);
+        return answer;
+    }
+
+    private void requireUnchanged(ShardId shard, ReadPosition reached) {
+        if (!ofRows.computeIfAbsent(shard, _ -> reached.position()).equals(reached.position()))
+            throw changed();
+    }
+
+    private Outcome.Done finishInOrder(CompletionStage<RequestResult> read, ReadLevel level) {
+        Outcome.Done answer = keyspaces.call(() -> reads.finish(read, level));
+        Position reached = answer.position().position();
+        if (!reached.equals(latest.merge(answer.shard(), reached, Position::max))) throw changed();
+        return answer;
+    }
+
+    private static KvException changed() {
+        return new KvException(
+                KvException.Kind.SERIALIZATION,
+                "rows changed while they were read without a majority; run the transaction again");
+    }
+}

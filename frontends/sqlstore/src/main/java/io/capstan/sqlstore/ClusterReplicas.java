@@ -1,0 +1,95 @@
+package io.capstan.sqlstore;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.format.Feature;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.store.KvReplicaReads;
+import io.capstan.sql.store.KvReplicas;
+import io.capstan.sql.store.KvShards;
+import io.capstan.sql.store.WaitLimit;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/// What the SQL sessions of a node can do without distant leaders.
+record ClusterReplicas(CapstanClient client, Keyspaces keyspaces, VersionCopies copies)
+        implements KvReplicas {
+    /// A tenth more, since clocks run at different speeds.
+    private static final Duration LONGEST_LEASE = LeaderWatch.LEASE.multipliedBy(11).dividedBy(10);
+
+    /// Long enough for an election.
+    private static final ReadOptions PROBE =
+            ReadOptions.at(Consistency.LINEARIZABLE).withDeadline(Duration.ofSeconds(3));
+
+    private static final Bytes FIRST_KEY = Bytes.wrap(new byte[1]);
+
+    @Override
+    public boolean allowsLocalStatements() {
+        return keyspaces.version.has(Feature.LOCAL_STATEMENTS);
+    }
+
+    @Override
+    public long recentCatalogVersion(String keyspace, WaitLimit limit) {
+        return keyspaces.callOnAnyThread(() -> watch(keyspace).recentVersion(limit));
+    }
+
+    @Override
+    public long newestCatalogVersion(String keyspace) {
+        return keyspaces.call(() -> watch(keyspace).newestVersion());
+    }
+
+    @Override
+    public void awaitCatalogLeases() {
+        client.runtime().sleep(LONGEST_LEASE);
+    }
+
+    @Override
+    public boolean isCutOff(String keyspace) {
+        return keyspaces.watches.isSilent(keyspace);
+    }
+
+    @Override
+    public void suspect(String keyspace) {
+        keyspaces.run(() -> watch(keyspace).suspect());
+    }
+
+    private LeaderWatch watch(String keyspace) {
+        return keyspaces.watches.of(keyspace, keyspaces.table(keyspace));
+    }
+
+    @Override
+    public List<KvShards.Shard> silentShards(String keyspace) {
+        Table table = keyspaces.call(() -> keyspaces.table(keyspace));
+        Map<KvShards.Shard, CompletionStage<Boolean>> silence = new LinkedHashMap<>();
+        for (KvShards.Shard shard : new ClusterShards(client, keyspaces, copies).list(keyspace))
+            silence.put(
+                    shard,
+                    probe(table, shard.range().from()).handle((_, failure) -> failure != null));
+        return silence.entrySet().stream()
+                .filter(each -> StepWaiter.join(each.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static CompletionStage<?> probe(Table table, Bytes start) {
+        return table.policy().partitioning() == Partitioning.RANGE
+                ? table.getAsync(start.isEmpty() ? FIRST_KEY : start, PROBE)
+                : table.pageAsync(Bytes.EMPTY, Bytes.EMPTY, 1, start, PROBE);
+    }
+
+    @Override
+    public Bytes shardStart(String keyspace, Bytes key) {
+        return keyspaces.callOnAnyThread(() -> copies.shardsOf(keyspaces.table(keyspace)).of(key));
+    }
+
+    @Override
+    public KvReplicaReads reads(Duration deadline) {
+        return new ClusterReplicaReads(keyspaces, new LevelReads(client), deadline);
+    }
+}

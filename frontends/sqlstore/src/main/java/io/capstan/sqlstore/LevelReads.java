@@ -1,0 +1,66 @@
+package io.capstan.sqlstore;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.RequestResult;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.LevelChoice;
+import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.ReadLevel;
+import io.capstan.sql.store.ReadSession;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// Sends reads outside snapshots with the level, the fallbacks and the token of their connection,
+/// and gives it their receipts.
+record LevelReads(CapstanClient client) {
+    CompletionStage<RequestResult> start(
+            Table table, Query query, ReadLevel level, Duration deadline) {
+        LevelChoice choice = level.choice();
+        SessionToken carried = level.session().carried();
+        return table.readWithToken(
+                query,
+                (choice == null ? ReadOptions.DEFAULT : ReadOptions.at(choice))
+                        .withDeadline(deadline),
+                carried.isNone() ? carried : client.sessionToken().merge(carried));
+    }
+
+    /// Waits for the answer, unless it has arrived.
+    Outcome.Done finish(CompletionStage<RequestResult> read, ReadLevel level) {
+        RequestResult result = StepWaiter.join(read);
+        var done = (Outcome.Done) result.outcome();
+        level.session()
+                .answered(new ReadSession.Receipt(result.level(), done.evidence().staleness()));
+        return done;
+    }
+
+    static Query query(KvScan scan) {
+        return new Query.Scan(
+                scan.from(), scan.to(), ScanConversions.limit(scan), ScanConversions.start(scan));
+    }
+
+    static @Nullable Bytes value(Outcome.Done answer) {
+        List<Row> rows = rows(answer).rows();
+        return rows.isEmpty() ? null : rows.getFirst().value();
+    }
+
+    static KvPage page(KvScan scan, Outcome.Done answer) {
+        return ScanConversions.of(scan, rows(answer).rows(), rows(answer).continuation());
+    }
+
+    private static Result.Rows rows(Outcome.Done answer) {
+        if (answer.result() instanceof Result.Rows rows) return rows;
+        throw new KvException(
+                KvException.Kind.UNAVAILABLE, "a replica has answered " + answer.result());
+    }
+}

@@ -1,0 +1,21 @@
+package io.capstan.sql.store;
+
+import io.capstan.core.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads of keyspaces with transactions at any replica that can prove the level. They have no
+/// snapshot, but fit together within a shard: if that changes between two of them, the second fails
+/// with a conflict.
+public interface KvReplicaReads {
+    List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys, ReadLevel level);
+
+    KvPage scan(KvScan scan, ReadLevel level);
+
+    /// For a row that is read before and after the others. Its shard may advance meanwhile, but not
+    /// go back.
+    @Nullable Bytes getInOrder(String keyspace, Bytes key, ReadLevel level);
+
+    /// How many shards have answered.
+    int shards();
+}

@@ -1,0 +1,55 @@
+package io.capstan.sql.store;
+
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.SessionToken;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// What one connection adds to its reads, and what it learns from their answers.
+public final class ReadSession {
+    /// The level that has answered, and the greatest possible age of the rows if that is known.
+    public record Receipt(Consistency level, Optional<Duration> staleness) {
+        /// What holds for both answers together.
+        Receipt and(Receipt other) {
+            Consistency common =
+                    level.isAtLeast(other.level)
+                            ? other.level
+                            : other.level.isAtLeast(level) ? level : Consistency.EVENTUAL;
+            return new Receipt(
+                    common,
+                    staleness.flatMap(
+                            own -> other.staleness.map(its -> own.compareTo(its) > 0 ? own : its)));
+        }
+    }
+
+    private SessionToken carried = SessionToken.NONE;
+    private @Nullable Receipt last;
+    private boolean isOfThisStatement;
+
+    /// What its user has seen elsewhere. Nobody vouches for it, so only its own reads may carry it.
+    public SessionToken carried() {
+        return carried;
+    }
+
+    public void carry(SessionToken token) {
+        carried = token;
+    }
+
+    public void beginStatement() {
+        isOfThisStatement = false;
+    }
+
+    public void answered(Receipt receipt) {
+        last =
+                isOfThisStatement && last != null && !last.equals(receipt)
+                        ? last.and(receipt)
+                        : receipt;
+        isOfThisStatement = true;
+    }
+
+    /// That of the latest statement that has read a table.
+    public Optional<Receipt> last() {
+        return Optional.ofNullable(last);
+    }
+}

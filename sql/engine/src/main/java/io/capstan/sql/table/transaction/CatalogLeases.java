@@ -1,0 +1,105 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvReplicaReads;
+import io.capstan.sql.store.KvReplicas;
+import io.capstan.sql.store.ReadLevel;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// A node's knowledge of its catalog without a request to the leader, and the wait of schema
+/// changes that keeps it true. See docs/internals/local-statements.md.
+record CatalogLeases(Database database) {
+    static final Duration REPLICA_DEADLINE = Duration.ofSeconds(1);
+
+    /// Includes every acknowledged change that concerns a local table, unless the node is cut off.
+    long recentVersion() {
+        return loadIfCutOff(
+                replicas().allowsLocalStatements()
+                        ? replicas().recentCatalogVersion(database.keyspace(), database.waitLimit())
+                        : StoredCatalog.version(
+                                database.store()
+                                        .get(
+                                                database.keyspace(),
+                                                StorageKeys.CATALOG_VERSION,
+                                                Consistency.EVENTUAL)));
+    }
+
+    /// Includes every acknowledged change, unless the node is cut off.
+    long newestVersion() {
+        return loadIfCutOff(replicas().newestCatalogVersion(database.keyspace()));
+    }
+
+    /// A node that is cut off goes on with the newest catalog that it can get.
+    private long loadIfCutOff(long version) {
+        if (!database.isCutOff())
+            return version == 0 ? 0 : Math.max(version, database.cachedCatalog().version());
+        if (version > database.cachedCatalog().version()) loadFromReplica();
+        return database.cachedCatalog().version();
+    }
+
+    private void loadFromReplica() {
+        ReadLevel any = ReadLevel.of(Consistency.EVENTUAL);
+        try {
+            KvReplicaReads reads = replicas().reads(REPLICA_DEADLINE);
+            Bytes version =
+                    reads.getAll(database.keyspace(), List.of(StorageKeys.CATALOG_VERSION), any)
+                            .getFirst();
+            var _ = database.loadCatalog(scan -> reads.scan(scan, any), version);
+        } catch (KvException _) {
+            // The next statement tries again.
+        }
+    }
+
+    /// Whether a commit of this change must outwait the leases before it is acknowledged.
+    boolean areAffected(SqlCatalog before, SqlCatalog after) {
+        List<TableDefinition> local = before.tables().stream().filter(this::isLocal).toList();
+        if (local.isEmpty() || !database.hasLocalStatements()) return false;
+        return local.stream()
+                        .anyMatch(table ->
+                                !table.equals(after.entry(table.oid()).orElse(null))
+                                        || !before.withDescendants(table)
+                                                .equals(after.withDescendants(table)))
+                || Stream.concat(before.entries().stream(), after.entries().stream())
+                        .filter(entry ->
+                                !before.entry(entry.oid()).equals(after.entry(entry.oid())))
+                        .anyMatch(entry -> mayConcernLocalStatements(entry, before));
+    }
+
+    boolean isLocal(TableDefinition table) {
+        return table.storage().isRegional() || !table.storage().keyspace().transactional();
+    }
+
+    /// A statement that uses another table, or misses a new name, asks the leader.
+    private static boolean mayConcernLocalStatements(CatalogEntry changed, SqlCatalog before) {
+        return switch (changed) {
+            case ObjectComment _ -> false;
+            case SchemaDefinition _ -> true;
+            case RelationDefinition relation ->
+                    (!(relation instanceof TableDefinition)
+                                    && before.entry(relation.oid()).isPresent())
+                            || before.relations().stream()
+                                    .anyMatch(other ->
+                                            other.oid() != relation.oid()
+                                                    && other.name().equals(relation.name()));
+            case SchemaObject object ->
+                    object.parentOid() == 0 || before.hasObjectOrPart(object.parentOid());
+        };
+    }
+
+    private KvReplicas replicas() {
+        return database.store().replicas();
+    }
+}
