@@ -21,6 +21,7 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.ReadLevel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -118,7 +119,7 @@ final class ClusterCells implements KvCells {
     }
 
     @Override
-    public List<Cells> getAll(String keyspace, List<Bytes> keys, @Nullable Consistency level) {
+    public List<Cells> getAll(String keyspace, List<Bytes> keys, ReadLevel level) {
         Table table = table(keyspace);
         List<List<Bytes>> open =
                 CellRequests.byShard(
@@ -136,10 +137,7 @@ final class ClusterCells implements KvCells {
 
     /// Returns the keys for which the answers had no room.
     private List<List<Bytes>> fetch(
-            Table table,
-            List<List<Bytes>> groups,
-            @Nullable Consistency level,
-            Map<Bytes, Cells> found) {
+            Table table, List<List<Bytes>> groups, ReadLevel level, Map<Bytes, Cells> found) {
         Iterator<Result.Rows> answers =
                 read(table, groups.stream().<Query>map(Query.Get::new).toList(), level).iterator();
         List<List<Bytes>> rest = new ArrayList<>();
@@ -153,12 +151,17 @@ final class ClusterCells implements KvCells {
         return rest;
     }
 
-    private List<Result.Rows> read(Table table, List<Query> queries, @Nullable Consistency level) {
-        ReadOptions options = level == null ? ReadOptions.DEFAULT : ReadOptions.at(level);
+    private List<Result.Rows> read(Table table, List<Query> queries, ReadLevel level) {
+
         return keyspaces
                 .read(
                         table,
-                        () -> requests.ask(queries, queries, query -> table.read(query, options)))
+                        level,
+                        () ->
+                                requests.ask(
+                                        queries,
+                                        queries,
+                                        query -> new LevelReads(client).read(table, query, level)))
                 .stream()
                 .map(done -> (Result.Rows) done.result())
                 .toList();
@@ -172,21 +175,26 @@ final class ClusterCells implements KvCells {
                         .filter(floor -> !Consistency.READ_YOUR_WRITES.isAtLeast(floor))
                         .isEmpty();
         return getAll(
-                keyspace, keys, isAllowed ? Consistency.READ_YOUR_WRITES : Consistency.CAUSAL);
+                keyspace,
+                keys,
+                ReadLevel.of(isAllowed ? Consistency.READ_YOUR_WRITES : Consistency.CAUSAL));
     }
 
     @Override
-    public KvPage scan(KvScan scan, @Nullable Consistency level) {
+    public KvPage scan(KvScan scan, ReadLevel level) {
         return page(table(scan.keyspace()), scan, level);
     }
 
     @Override
     public KvPage scanAllReplicas(KvScan scan) {
         Table table = table(scan.keyspace());
-        return page(table.withReplicas(ReplicaCount.ALL), scan, CellBatches.weakestLevel(table));
+        return page(
+                table.withReplicas(ReplicaCount.ALL),
+                scan,
+                ReadLevel.of(CellBatches.weakestLevel(table)));
     }
 
-    private KvPage page(Table table, KvScan scan, @Nullable Consistency level) {
+    private KvPage page(Table table, KvScan scan, ReadLevel level) {
         requireThread();
         Result.Rows page =
                 read(

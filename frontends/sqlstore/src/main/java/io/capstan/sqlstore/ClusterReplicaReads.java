@@ -89,7 +89,7 @@ final class ClusterReplicaReads implements KvReplicaReads {
     }
 
     private Outcome.Done finishInOrder(CompletionStage<RequestResult> read, ReadLevel level) {
-        Outcome.Done answer = keyspaces.call(() -> reads.finish(read, level));
+        Outcome.Done answer = keyspaces.call(() -> LevelReads.finish(StepWaiter.join(read), level));
         Position reached = answer.position().position();
         if (!reached.equals(latest.merge(answer.shard(), reached, Position::max))) throw changed();
         return answer;

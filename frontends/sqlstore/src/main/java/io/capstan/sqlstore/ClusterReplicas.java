@@ -2,11 +2,15 @@ package io.capstan.sqlstore;
 
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.format.Feature;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvReplicaReads;
 import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvShards;
@@ -91,5 +95,33 @@ record ClusterReplicas(CapstanClient client, Keyspaces keyspaces, VersionCopies 
     @Override
     public KvReplicaReads reads(Duration deadline) {
         return new ClusterReplicaReads(keyspaces, new LevelReads(client), deadline);
+    }
+
+    @Override
+    public Consistency levelOf(String keyspace) {
+        try {
+            Consistency level = keyspaces.table(keyspace).policy().consistency();
+            return level instanceof Consistency.Linearizable || allowsLocalStatements()
+                    ? level
+                    : Consistency.LINEARIZABLE;
+        } catch (CapstanException | KvException _) {
+            // If the keyspace is gone, the check of the catalog must fail first.
+            return Consistency.LINEARIZABLE;
+        }
+    }
+
+    @Override
+    public String exportToken(SessionToken carried) {
+        return new ConnectionTokens(client).print(carried);
+    }
+
+    @Override
+    public ParseResult<SessionToken> importToken(String text) {
+        return keyspaces.call(() -> new ConnectionTokens(client).parse(text));
+    }
+
+    @Override
+    public SessionToken decodeToken(String text) {
+        return ConnectionTokens.decode(text).token();
     }
 }

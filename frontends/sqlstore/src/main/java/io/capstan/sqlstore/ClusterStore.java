@@ -20,6 +20,8 @@ import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.PartitionLayout;
@@ -40,6 +42,7 @@ import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.KvSubscription;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.PinnedKeyspace;
+import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
 import java.util.List;
@@ -53,10 +56,6 @@ public final class ClusterStore implements KvDatabase {
     /// The youngest snapshot that followers can answer.
     private static final Duration FOLLOWER_STALENESS = Duration.ofSeconds(1);
 
-    /// What such a snapshot guarantees, with as much again for the errors of clocks.
-    private static final Consistency FOLLOWER_LEVEL =
-            new Consistency.Bounded(FOLLOWER_STALENESS.multipliedBy(2));
-
     private final CapstanClient client;
     private final Keyspaces keyspaces;
     private final VersionCopies copies;
@@ -67,7 +66,7 @@ public final class ClusterStore implements KvDatabase {
     private final LockModes lockModes;
     private final NodeLocks nodeLocks;
     private final NotificationFeeds notifications;
-    private final RecentOutages outages;
+
     private final LoopWaits loop;
     private final CounterTotals counters;
     private final WriteWindows windows = new WriteWindows();
@@ -96,7 +95,7 @@ public final class ClusterStore implements KvDatabase {
         conversions = new ClusterConversions(client, keyspaces);
         lockModes = new LockModes(client, keyspaces);
         nodeLocks = new NodeLocks(client);
-        outages = new RecentOutages(client.runtime());
+
         loop = new LoopWaits(client.runtime());
         counters = new CounterTotals(client.runtime());
     }
@@ -107,23 +106,17 @@ public final class ClusterStore implements KvDatabase {
         Transaction transaction =
                 keyspaces.callOnAnyThread(() -> client.begin(options(isolation, readOnly, level)));
         heldVersions.follow(transaction);
-        Function<WaitLimit, KvTransaction> ordinary =
-                wait ->
-                        new ClusterTransaction(
-                                transaction,
-                                isolation,
-                                keyspaces,
-                                copies,
-                                proofs,
-                                lockModes,
-                                nodeLocks,
-                                limit.owner(),
-                                new StepWaiter(transaction, wait, loop),
-                                onWrite);
-        return level instanceof Consistency.Eventual
-                ? new EventualTransaction(
-                        keyspaces, outages, client.runtime(), isolation, limit, ordinary)
-                : ordinary.apply(limit);
+        return new ClusterTransaction(
+                transaction,
+                isolation,
+                keyspaces,
+                copies,
+                proofs,
+                lockModes,
+                nodeLocks,
+                limit.owner(),
+                new StepWaiter(transaction, limit, loop),
+                onWrite);
     }
 
     /// An ordinary snapshot includes all that this node has seen, which covers the session levels.
@@ -134,7 +127,7 @@ public final class ClusterStore implements KvDatabase {
                         .withDeadline(TransactionLimits.MAX_DURATION)
                         .withIsolation(isolation);
         if (level == null) return options;
-        if (FOLLOWER_LEVEL.isAtLeast(level))
+        if (KvReplicas.FOLLOWER_LEVEL.isAtLeast(level))
             return readOnly ? options.withStaleness(FOLLOWER_STALENESS) : options;
         boolean needsRealTime =
                 level instanceof Consistency.Linearizable
@@ -236,7 +229,12 @@ public final class ClusterStore implements KvDatabase {
 
     @Override
     public @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level) {
-        return read(keyspace, table -> table.get(key, at(level))).map(Row::value).orElse(null);
+        return getAt(keyspace, key, ReadLevel.of(level));
+    }
+
+    @Override
+    public @Nullable Bytes getAt(String keyspace, Bytes key, ReadLevel level) {
+        return LevelReads.value(read(keyspace, Requests.get(key), level));
     }
 
     @Override
@@ -246,17 +244,12 @@ public final class ClusterStore implements KvDatabase {
 
     @Override
     public KvPage scan(KvScan scan, @Nullable Consistency level) {
-        CapstanClient.Page page =
-                read(
-                        scan.keyspace(),
-                        table ->
-                                table.page(
-                                        scan.from(),
-                                        scan.to(),
-                                        ScanConversions.limit(scan),
-                                        ScanConversions.start(scan),
-                                        at(level)));
-        return ScanConversions.of(scan, page.rows(), page.more());
+        return scanAt(scan, ReadLevel.of(level));
+    }
+
+    @Override
+    public KvPage scanAt(KvScan scan, ReadLevel level) {
+        return LevelReads.page(scan, read(scan.keyspace(), LevelReads.query(scan), level));
     }
 
     @Override
@@ -305,9 +298,12 @@ public final class ClusterStore implements KvDatabase {
         return updates.getAndUpdate(keyspace, key, change, limit);
     }
 
-    private <T> T read(String keyspace, Function<Table, T> read) {
+    private Outcome.Done read(String keyspace, Query query, ReadLevel level) {
         Table table = keyspaces.call(() -> table(keyspace));
-        return keyspaces.read(table, () -> read.apply(table));
+        return keyspaces.read(
+                table,
+                level,
+                () -> StepWaiter.join(new LevelReads(client).read(table, query, level)));
     }
 
     private Table table(String keyspace) {
@@ -323,9 +319,5 @@ public final class ClusterStore implements KvDatabase {
                             + " keeps concurrent values, and a row in SQL has only one; use capstan"
                             + " kv");
         return table;
-    }
-
-    private static ReadOptions at(@Nullable Consistency level) {
-        return level == null ? ReadOptions.DEFAULT : ReadOptions.at(level);
     }
 }

@@ -27,6 +27,7 @@ import io.capstan.core.shard.PartitionLayout;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.store.Suspension;
 import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
@@ -270,11 +271,16 @@ public final class Keyspaces {
 
     /// All sessions of a node share its client. If that has seen a write which is lost, one
     /// statement is told; otherwise nobody could read the shard here until the node restarts.
-    <T> T read(Table table, Supplier<T> read) {
+    <T> T read(Table table, ReadLevel level, Supplier<T> read) {
         try {
             return read.get();
         } catch (CapstanException failure) {
             if (!failure.is(ErrorCode.HISTORY_LOST)) throw translate(failure);
+            if (!level.session().carried().isNone())
+                throw new KvException(
+                        KvException.Kind.UNAVAILABLE,
+                        ErrorCode.HISTORY_LOST
+                                + ": the session token names writes that this table does not have; it is forged, or they are lost. RESET capstan.session_token reads what is there");
             run(() -> client.forgetLostWrites(table.entry()));
             throw new KvException(
                     KvException.Kind.UNAVAILABLE,

@@ -24,6 +24,21 @@ import org.jspecify.annotations.Nullable;
 /// Sends reads outside snapshots with the level, the fallbacks and the token of their connection,
 /// and gives it their receipts.
 record LevelReads(CapstanClient client) {
+    /// Half of it goes to the level before the fallback.
+    private static final Duration TIME_PER_FALLBACK = Duration.ofSeconds(3);
+
+    CompletionStage<Outcome.Done> read(Table table, Query query, ReadLevel level) {
+        int fallbacks = level.choice() == null ? 0 : level.choice().fallbacks().size();
+        return start(
+                        table,
+                        query,
+                        level,
+                        fallbacks == 0
+                                ? CapstanClient.DEFAULT_DEADLINE
+                                : TIME_PER_FALLBACK.multipliedBy(fallbacks))
+                .thenApply(result -> finish(result, level));
+    }
+
     CompletionStage<RequestResult> start(
             Table table, Query query, ReadLevel level, Duration deadline) {
         LevelChoice choice = level.choice();
@@ -32,12 +47,10 @@ record LevelReads(CapstanClient client) {
                 query,
                 (choice == null ? ReadOptions.DEFAULT : ReadOptions.at(choice))
                         .withDeadline(deadline),
-                carried.isNone() ? carried : client.sessionToken().merge(carried));
+                carried.isNone() ? carried : carried.merge(client.sessionToken()));
     }
 
-    /// Waits for the answer, unless it has arrived.
-    Outcome.Done finish(CompletionStage<RequestResult> read, ReadLevel level) {
-        RequestResult result = StepWaiter.join(read);
+    static Outcome.Done finish(RequestResult result, ReadLevel level) {
         var done = (Outcome.Done) result.outcome();
         level.session()
                 .answered(new ReadSession.Receipt(result.level(), done.evidence().staleness()));

@@ -1,6 +1,5 @@
 package io.capstan.sqlsim;
 
-import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.capstan.client.net.ClusterPlacements;
@@ -10,6 +9,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
 
 /// Three regions `r1` to `r3` of one node each. The leader of the catalog is in `r1`.
 abstract class RegionCases extends SimulatedSqlCases {
@@ -18,9 +18,11 @@ abstract class RegionCases extends SimulatedSqlCases {
     @Override
     void startWorld() {
         world.setLocalities(place -> new Locality("r" + place, ""));
-        super.startWorld(); }
+        super.startWorld();
+    }
 
-@BeforeEach void placeCatalog() {
+    @BeforeEach
+    void placeCatalog() {
         central = connect(1);
         on(
                 central.process(),

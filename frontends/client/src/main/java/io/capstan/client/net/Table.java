@@ -264,9 +264,7 @@ public final class Table {
         } while (!after.isEmpty());
     }
 
-    /// Any query; the keys of a get must lie in one shard.
-    @Internal
-    public CompletionStage<Outcome.Done> read(Query query, ReadOptions options) {
+    CompletionStage<Outcome.Done> read(Query query, ReadOptions options) {
         return ask(query, options, deadline(options), SessionToken.NONE)
                 .thenApply(read -> CapstanClient.done(read.result()));
     }

@@ -51,6 +51,10 @@ public record TableStorage(Keyspace keyspace, int id, List<String> options) {
         return isDirectory();
     }
 
+    public boolean namesLevel() {
+        return options.stream().anyMatch(option -> option.startsWith("consistency="));
+    }
+
     public TableStorage withId(int newId) {
         return new TableStorage(keyspace, newId, options);
     }

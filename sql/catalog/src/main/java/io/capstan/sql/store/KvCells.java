@@ -1,11 +1,9 @@
 package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.Mutation;
 import io.capstan.kernel.cell.Cells;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The keyspaces of cells of one database, as one transaction or job reaches them. Keys are the
 /// stored ones. Every method can throw [KvException]; the first two can be suspended, and are then
@@ -26,7 +24,7 @@ public interface KvCells {
             List<Mutation.Put> newEntries,
             List<Mutation.Put> oldEntries) {}
 
-    List<Cells> getAll(String keyspace, List<Bytes> keys, @Nullable Consistency level);
+    List<Cells> getAll(String keyspace, List<Bytes> keys, ReadLevel level);
 
     /// Makes all rows take effect or none. It is a conflict if a table
     /// [excludes][#excludeEarlierWriters] their version.
@@ -39,7 +37,7 @@ public interface KvCells {
     void forgetSuspended();
 
     /// The values are encoded cells.
-    KvPage scan(KvScan scan, @Nullable Consistency level);
+    KvPage scan(KvScan scan, ReadLevel level);
 
     KvPage scanAllReplicas(KvScan scan);
 

@@ -84,6 +84,15 @@ public interface KvDatabase {
 
     KvPage scan(KvScan scan, @Nullable Consistency level);
 
+    /// [#get] for a user's statement.
+    default @Nullable Bytes getAt(String keyspace, Bytes key, ReadLevel level) {
+        return get(keyspace, key, level.first());
+    }
+
+    default KvPage scanAt(KvScan scan, ReadLevel level) {
+        return scan(scan, level.first());
+    }
+
     void put(String keyspace, Bytes key, Bytes value, @Nullable Consistency level);
 
     void delete(String keyspace, Bytes key, @Nullable Consistency level);

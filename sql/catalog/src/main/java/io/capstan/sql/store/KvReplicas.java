@@ -1,6 +1,9 @@
 package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.consistency.SessionToken;
 import java.time.Duration;
 import java.util.List;
 
@@ -8,6 +11,30 @@ import java.util.List;
 /// defaults are those of a store with one copy of its rows.
 public interface KvReplicas {
     KvReplicas NONE = new KvReplicas() {};
+
+    /// What the snapshot of a second ago guarantees, which followers can answer, with as much again
+    /// for the errors of clocks.
+    Consistency.Bounded FOLLOWER_LEVEL = new Consistency.Bounded(Duration.ofSeconds(2));
+
+    /// The level of the reads that name none.
+    default Consistency levelOf(String keyspace) {
+        return Consistency.LINEARIZABLE;
+    }
+
+    /// The text for all that this node has seen, and `carried`.
+    default String exportToken(SessionToken carried) {
+        return "";
+    }
+
+    /// Checks such a text, and waits until its time has passed here. It changes nothing.
+    default ParseResult<SessionToken> importToken(String text) {
+        return new ParseResult.Invalid<>("this store has no session tokens");
+    }
+
+    /// For a text that [#importToken] has accepted. It never waits.
+    default SessionToken decodeToken(String text) {
+        return SessionToken.NONE;
+    }
 
     /// Whether the node knows that the cluster has `LOCAL_STATEMENTS`. It never waits.
     default boolean allowsLocalStatements() {

@@ -1,6 +1,7 @@
 package io.capstan.sql.store;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.SessionToken;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,6 +27,16 @@ public final class ReadSession {
     private SessionToken carried = SessionToken.NONE;
     private @Nullable Receipt last;
     private boolean isOfThisStatement;
+    private @Nullable LevelChoice hint;
+
+    /// The level that the running statement names itself.
+    public @Nullable LevelChoice hint() {
+        return hint;
+    }
+
+    public void useHint(@Nullable LevelChoice ofStatement) {
+        hint = ofStatement;
+    }
 
     /// What its user has seen elsewhere. Nobody vouches for it, so only its own reads may carry it.
     public SessionToken carried() {

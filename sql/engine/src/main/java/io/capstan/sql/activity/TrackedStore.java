@@ -21,6 +21,7 @@ import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.KvSubscription;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.PinnedKeyspace;
+import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.store.WaitLimit;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +125,16 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     @Override
     public KvPage scan(KvScan scan, @Nullable Consistency level) {
         return store.scan(scan, level);
+    }
+
+    @Override
+    public @Nullable Bytes getAt(String keyspace, Bytes key, ReadLevel level) {
+        return store.getAt(keyspace, key, level);
+    }
+
+    @Override
+    public KvPage scanAt(KvScan scan, ReadLevel level) {
+        return store.scanAt(scan, level);
     }
 
     @Override

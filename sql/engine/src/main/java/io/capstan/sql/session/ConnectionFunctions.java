@@ -4,9 +4,11 @@ import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.network.Inet;
 import io.capstan.sql.type.network.InetText;
 import io.capstan.sql.type.time.DateTimes;
+import io.capstan.sql.type.time.Interval;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,10 @@ final class ConnectionFunctions {
                     call ->
                             DateTimes.fromUnixMicros(
                                     SessionFunctions.context(call).nodeStartMicros()));
+        registry.volatileResult()
+                .setReturning(
+                        "capstan_last_read() (level text, staleness interval)",
+                        call -> lastRead(call).iterator());
         // They can commit, so neither a plan nor the event loop may call them.
         for (String name : List.of("txid_current", "pg_current_xact_id")) {
             registry.volatileResult()
@@ -54,5 +60,16 @@ final class ConnectionFunctions {
 
     private static @Nullable Long port(SessionDirectory.Endpoint end) {
         return end.port() == 0 ? null : Long.valueOf(end.port());
+    }
+
+    private static List<RecordValue> lastRead(Arguments call) {
+        return SessionFunctions.context(call).database().reads().last().stream()
+                .map(receipt ->
+                        call.record(
+                                receipt.level().toString(),
+                                receipt.staleness()
+                                        .map(age -> new Interval(0, 0, age.toNanos() / 1000))
+                                        .orElse(null)))
+                .toList();
     }
 }

@@ -15,6 +15,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.session.setting.TokenSetting;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
@@ -82,7 +83,7 @@ public final class Engine {
                         deadline,
                         environment::unixMicros);
         roles.connect(database, keyspaces);
-        settings.start();
+        settings.start(new TokenSetting(store.replicas(), database.reads()));
         var context =
                 new SessionContext(
                         request,

@@ -204,13 +204,19 @@ final class EngineSession implements SqlSession {
                     .accounting()
                     .prepared(
                             statement,
-                            PlannedStatement.of(session, statement, types).fromText(text));
+                            PlannedStatement.of(
+                                            session,
+                                            statement,
+                                            types,
+                                            LevelHint.parse(text.hints()))
+                                    .fromText(text));
         }
 
         @Override
         public PreparedStatement prepareOnce() {
             session.context.accounting().dropUnnamed();
-            return PlannedStatement.of(session, statement, null).fromText(text);
+            return PlannedStatement.of(session, statement, null, LevelHint.parse(text.hints()))
+                    .fromText(text);
         }
 
         private static SqlType type(int oid) {

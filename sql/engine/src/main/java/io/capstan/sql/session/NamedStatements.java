@@ -52,7 +52,12 @@ record NamedStatements(EngineSession session) {
                                 TypeResolver.resolve(type, session.context().names())
                                         .withoutTypmod())
                         .toList();
-        PlannedStatement prepared = PlannedStatement.of(session, prepare.statement(), types);
+        PlannedStatement prepared =
+                PlannedStatement.of(
+                        session,
+                        prepare.statement(),
+                        types,
+                        session.context().database().reads().hint());
         var _ = prepared.columns(); // fixes the result type
         prepared.markAsFromSql();
         statements.put(

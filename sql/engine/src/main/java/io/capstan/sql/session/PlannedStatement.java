@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
@@ -43,23 +44,37 @@ final class PlannedStatement implements PreparedStatement {
     private boolean columnsFixed;
     private boolean isShort;
     private boolean fromSql;
+    private final @Nullable LevelChoice hint;
     private @Nullable MeasuredStatement measured;
 
     private PlannedStatement(
-            EngineSession session, Statement statement, @Nullable List<SqlType> declaredTypes) {
+            EngineSession session,
+            Statement statement,
+            @Nullable List<SqlType> declaredTypes,
+            @Nullable LevelChoice hint) {
         this.session = session;
         this.context = session.context();
         this.statement = statement;
         this.query = context.activity().query();
         this.createdMicros = context.deadline().startMicros();
         this.parameterTypes = declaredTypes;
+        this.hint = hint;
     }
 
     /// `declaredTypes` is null if the statement must have no parameters.
     static PlannedStatement of(
             EngineSession session, Statement statement, @Nullable List<SqlType> declaredTypes) {
-        var prepared = new PlannedStatement(session, statement, declaredTypes);
-        prepared.requireAllowed();
+        return of(session, statement, declaredTypes, null);
+    }
+
+    /// The same for a statement that names its own level.
+    static PlannedStatement of(
+            EngineSession session,
+            Statement statement,
+            @Nullable List<SqlType> declaredTypes,
+            @Nullable LevelChoice hint) {
+        var prepared = new PlannedStatement(session, statement, declaredTypes, hint);
+        prepared.enter();
         Plan plan =
                 StatementPlanner.needsStore(statement)
                         ? prepared.planning(prepared::firstPlan)
@@ -127,7 +142,7 @@ final class PlannedStatement implements PreparedStatement {
         if (!columnsFixed
                 && lastPlan().columns().isPresent()
                 && lastPlan().rowPlan().filter(RowPlan::usesRelations).isPresent()) {
-            requireAllowed();
+            enter();
             plan =
                     planning(() -> {
                         lastPlan().rowPlan().ifPresent(RowPlan::announceTables);
@@ -151,13 +166,13 @@ final class PlannedStatement implements PreparedStatement {
 
     @Override
     public Portal bind(@Nullable Object[] parameters) {
-        requireAllowed();
+        enter();
         return new StatementPortal(this, query, parameters, session);
     }
 
     /// `last` says that the implicit transaction ends after this statement.
     StatementResult run(@Nullable Object[] parameters, boolean last) {
-        requireAllowed();
+        enter();
         if (statement instanceof Ddl ddl && ConcurrentIndexes.handles(ddl) && !needsOneStep(ddl))
             return new OnlineSession(session).run(ddl);
         if (!StatementPlanner.needsStore(statement)) return currentPlan().run(parameters);
@@ -185,7 +200,7 @@ final class PlannedStatement implements PreparedStatement {
 
     /// Only if it [#canLockAsFetched].
     StatementResult runAsCursor(@Nullable Object[] parameters, int firstRows) {
-        requireAllowed();
+        enter();
         return hasRun(
                 session.runner()
                         .run(
@@ -196,7 +211,7 @@ final class PlannedStatement implements PreparedStatement {
     }
 
     ShortRun beginOnLoop(@Nullable Object[] parameters, boolean last) {
-        requireAllowed();
+        enter();
         return new ShortRun(session, this, parameters, mode(last));
     }
 
@@ -321,7 +336,18 @@ final class PlannedStatement implements PreparedStatement {
                 instanceof Command.Execute;
     }
 
-    private void requireAllowed() {
+    /// Makes it the session's present statement, if the state of the transaction allows that.
+    private void enter() {
+        if (!context.routines().isRunning())
+            context.database()
+                    .reads()
+                    .useHint(
+                            hint == null
+                                            && statement instanceof Command.Execute execute
+                                            && session.preparedStatements().get(execute.name())
+                                                    instanceof PlannedStatement named
+                                    ? named.hint
+                                    : hint);
         boolean endsFailure =
                 statement instanceof TransactionControl.Commit
                         || statement instanceof TransactionControl.Rollback

@@ -14,14 +14,16 @@ import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.StoredTable;
-import io.capstan.sql.table.transaction.LocalChecks;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,7 @@ final class RowPlan implements Plan {
     private final Body body;
     private final BoundStatement bound;
     private final boolean isReplayable;
+    private @Nullable List<TableDefinition> tables;
     private final Optional<List<ResultColumn>> columns;
 
     RowPlan(Statement statement, StatementBinder binder, SessionContext context) {
@@ -221,7 +224,12 @@ final class RowPlan implements Plan {
                     body instanceof Writing(DmlPlan plan)
                             ? plan.command()
                             : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
-        announceTables();
+        if (onlyReads() && usesRelations() && !context.routines().isRunning())
+            context.transaction()
+                    .levels()
+                    .chooseRoute(tables(), !callsRoutines() && !bound.isVolatile());
+        context.transaction().local().announce(callsRoutines());
+        for (TableDefinition table : tables()) context.transaction().announce(table);
         for (int oid : bound.namedOids()) context.access().requireUsageFor(oid);
         if (bound.locksRows() && context.state().isInBlock()) requireLockableTables();
         if (!onlyReads()) context.allowStaging();
@@ -234,13 +242,30 @@ final class RowPlan implements Plan {
         return bound.start(context, parameters);
     }
 
-    /// Lets the transaction choose where it verifies the catalog.
+    /// Lets the transaction choose where it verifies the catalog for a description of the
+    /// statement.
     void announceTables() {
-        LocalChecks local = context.transaction().local();
-        local.announce(callsRoutines());
-        for (Need need : bound.needs())
-            if (need.relation() instanceof StoredTable table && !table.isOfThePast())
-                local.use(table.definition());
+        SqlTransaction transaction = context.transaction();
+        transaction.local().announce(false);
+        for (TableDefinition table : tables()) {
+            if (onlyReads() && transaction.levels().isWeak(table))
+                transaction.local().useWeakly(table);
+            else transaction.announce(table);
+        }
+    }
+
+    /// All that it reads or writes, with their partitions and children.
+    private List<TableDefinition> tables() {
+        if (tables != null) return tables;
+        List<TableDefinition> all = new ArrayList<>();
+        for (Need need : bound.needs()) {
+            if (!(need.relation() instanceof StoredTable table) || table.isOfThePast()) continue;
+            if (table.hasDescendants())
+                all.addAll(context.names().catalog().withDescendants(table.definition()));
+            else all.add(table.definition());
+        }
+        tables = all;
+        return all;
     }
 
     /// The rest of the block would rely on a lock that does not exist.
@@ -278,6 +303,10 @@ final class RowPlan implements Plan {
             result.bufferAll(context.memoryLimitBytes());
             bound.modifications().runLate(execution);
             context.writes().finish();
+        } else if (context.transaction().levels().readsAtReplicas()
+                && !context.routines().isRunning()) {
+            result.holdAll(context.memoryLimitBytes());
+            context.transaction().levels().finishAtReplicas();
         } else if (callsVolatileRoutines() && !context.routines().isRunning()) {
             // The client must not see a row of a statement that a conflict may still repeat.
             result.holdAll(context.memoryLimitBytes());

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 /// | failure | what is repeated |
 /// | --- | --- |
 /// | outdated catalog, fenced table, vanished row, stale snapshot | the statement |
+/// | any on a route to replicas, or a silent leader at a weak level | the statement, on the next route |
 /// | conflict in the first statement outside a block | the transaction |
 /// | deadlock or locked table in the first statement of a block | the transaction |
 /// | any other | nothing |
@@ -80,6 +81,7 @@ final class StatementRunner {
         long cursors = state.cursors().savepoint();
         state.advisoryLocks().beginStatement();
         SqlTransaction transaction = state.start(mode);
+        transaction.levels().beginStatement();
         SqlTransaction.Savepoint before = transaction.beginStatement(state.isInBlock());
         context.beginAttempt(true);
         return new Begun(mode, first, checks, cursors, transaction, before);
@@ -152,11 +154,14 @@ final class StatementRunner {
                 continue;
             } catch (KvException failure) {
                 context.deadline().requireThread();
-                if (!failure.isConflict() || !context.isRepeatable() || attempt == MAX_ATTEMPTS)
-                    throw failure;
+                if (!context.isRepeatable() || attempt == MAX_ATTEMPTS) throw failure;
+                boolean hasOtherRoute = transaction.levels().leaveRoute(failure);
+                if (!hasOtherRoute && !failure.isConflict()) throw failure;
                 state.cursors().abandonRunning();
                 state.deferredChecks().rollbackTo(begun.checks());
-                if (failure.kind() == KvException.Kind.STALE_SNAPSHOT) {
+                if (hasOtherRoute) {
+                    transaction.rollbackTo(before);
+                } else if (failure.kind() == KvException.Kind.STALE_SNAPSHOT) {
                     wasStale = true;
                     transaction.rollbackTo(before);
                 } else if (failure.kind() == KvException.Kind.EXPECTATION_FAILED)

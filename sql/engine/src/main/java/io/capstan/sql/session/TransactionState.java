@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlErrors;
@@ -159,13 +158,13 @@ final class TransactionState {
     SqlTransaction start(StatementRunner.Mode mode) {
         if (started != null) return started;
         if (mode == StatementRunner.Mode.PLANNING) {
-            // At eventual, names must resolve without a majority too. The transaction is then not
-            // called read-only, because that would give it the schema of a second ago.
-            Consistency level =
-                    settings.parsed().level() instanceof Consistency.Eventual weak ? weak : null;
             started =
                     new SqlTransaction(
-                            database, tableLocks, Isolation.READ_COMMITTED, level == null, level);
+                            database,
+                            tableLocks,
+                            Isolation.READ_COMMITTED,
+                            true,
+                            settings.parsed().level());
             return started;
         }
         settings.fixTransactionModes();
@@ -183,7 +182,10 @@ final class TransactionState {
                         settings.isReadOnly() || mode == StatementRunner.Mode.SINGLE_READ,
                         mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE
                                 ? null
-                                : settings.parsed().level());
+                                : mode != StatementRunner.Mode.ONE_OF_SEVERAL
+                                                && database.reads().hint() != null
+                                        ? database.reads().hint()
+                                        : settings.parsed().level());
         if (mode == StatementRunner.Mode.ONE_OF_SEVERAL) started.protectTables();
         noteDump(started);
         return started;
@@ -236,9 +238,7 @@ final class TransactionState {
                 && notifications.pending().isEmpty()
                 && !cursors.isComputing()
                 && !statistics.waitsAtCommit()
-                && (started == null
-                        ? !(settings.parsed().level() instanceof Consistency.Eventual)
-                        : started.canSuspend());
+                && (started == null || started.canSuspend());
     }
 
     void rollback() {

@@ -3,6 +3,8 @@ package io.capstan.sql.parser;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Token.Kind;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -18,12 +20,18 @@ final class Lexer {
     private final Consumer<Notice> notices;
     private int start;
 
+    /// The comments that begin with `/*+`, by their positions.
+    private final NavigableMap<Integer, String> hints = new TreeMap<>();
+
+    private final String text;
+
     /// The end of a run of signs that was cut off an operator. Each sign is a token of its own.
     private int signsEnd;
 
     Lexer(String text, Consumer<Notice> notices) {
         this.source = new SourceText(text);
         this.notices = notices;
+        this.text = text;
     }
 
     Token next() {
@@ -73,6 +81,16 @@ final class Lexer {
                 source.skip(1);
             }
         } while (open > 0);
+        if (text.startsWith("/*+", commentStart))
+            hints.put(commentStart, text.substring(commentStart + 3, source.index() - 2));
+    }
+
+    /// The texts of the hints before this position that no earlier call has returned.
+    String takeHints(int end) {
+        if (hints.isEmpty()) return "";
+        String taken = String.join(" ", hints.headMap(end).values());
+        hints.headMap(end).clear();
+        return taken;
     }
 
     private Token wordOrPrefixedLiteral(char first) {

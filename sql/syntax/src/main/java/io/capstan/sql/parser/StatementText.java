@@ -6,7 +6,8 @@ import java.util.List;
 /// Where one statement stands in the text that a client has sent.
 ///
 /// @param fingerprint equal for statements that differ only in their constants
-public record StatementText(String whole, int start, int end, long fingerprint) {
+/// @param hints the texts of the comments in or before it that begin with `/*+`
+public record StatementText(String whole, int start, int end, long fingerprint, String hints) {
     public String text() {
         return whole.substring(start, end);
     }

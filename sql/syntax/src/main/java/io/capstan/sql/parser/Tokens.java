@@ -237,7 +237,11 @@ final class Tokens {
     /// The statement from a token to the last one consumed. The next begins after this call.
     StatementText endStatement(Token first) {
         return new StatementText(
-                text, first.start(), Math.max(first.start(), consumedEnd), fingerprint.take());
+                text,
+                first.start(),
+                Math.max(first.start(), consumedEnd),
+                fingerprint.take(),
+                lexer.takeHints(current.start()));
     }
 
     /// Refuses a feature if the word that introduces it comes next.

@@ -1,6 +1,6 @@
 package io.capstan.sql.session.setting;
 
-import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.LevelChoice;
 import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.type.TextStyle;
 import io.capstan.sql.type.time.DateStyle;
@@ -20,7 +20,7 @@ public record ParsedSettings(
         TextStyle style,
         String user,
         List<String> searchPath,
-        @Nullable Consistency level,
+        @Nullable LevelChoice level,
         PushdownMode pushdown,
         long statementMemoryBytes,
         int stagingRows,

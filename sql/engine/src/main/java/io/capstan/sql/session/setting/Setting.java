@@ -33,7 +33,9 @@ public enum Setting implements SettingDefinition {
             "capstan.consistency",
             "",
             SettingType.CONSISTENCY,
-            "The consistency level; empty for each table's own."),
+            "The consistency level, with its fallbacks; empty for each table's own."),
+    SESSION_TOKEN(
+            "capstan.session_token", "", ANY_TEXT, "What reads at a session level must include."),
     STAGING_THRESHOLD(
             "capstan.staging_threshold",
             "100000",

@@ -1,6 +1,5 @@
 package io.capstan.sql.session.setting;
 
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.sql.error.SqlErrors;
@@ -38,7 +37,7 @@ interface SettingType {
                             ? value
                             : fixed("c|posix|c\\.utf-?8").normalize(setting, value);
     SettingType INTERVAL_STYLE = oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601");
-    SettingType CONSISTENCY = (_, value) -> level(value).map(Consistency::toString).orElse("");
+    SettingType CONSISTENCY = (_, value) -> level(value).map(LevelChoice::toString).orElse("");
 
     /// The name of a user's configuration is looked up when it is used.
     SettingType SEARCH_CONFIGURATION =
@@ -103,11 +102,11 @@ interface SettingType {
                         : words.normalize(setting, value);
     }
 
-    static Optional<Consistency> level(String value) {
+    static Optional<LevelChoice> level(String value) {
         if (value.isEmpty()) return Optional.empty();
-        return switch (LevelChoice.parseLevel(value)) {
-            case ParseResult.Value<Consistency>(Consistency level) -> Optional.of(level);
-            case ParseResult.Invalid<Consistency>(String message) ->
+        return switch (LevelChoice.parse(value)) {
+            case ParseResult.Value<LevelChoice>(LevelChoice level) -> Optional.of(level);
+            case ParseResult.Invalid<LevelChoice>(String message) ->
                     throw Setting.CONSISTENCY.invalid(value).withDetail(message);
         };
     }

@@ -11,6 +11,8 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.store.KvReplicas;
+import io.capstan.sql.store.ReadSession;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,6 +46,7 @@ public final class Settings {
     private Snapshot atTransactionStart;
     private Snapshot current;
     private boolean modesFixed;
+    private TokenSetting token = new TokenSetting(KvReplicas.NONE, new ReadSession());
     private BooleanSupplier inDefiner = () -> false;
     private BooleanSupplier isSuperuser;
 
@@ -68,7 +71,10 @@ public final class Settings {
     }
 
     /// Checks the client's parameters, once the session's roles are known, and reports the values.
-    public void start() {
+    public void start(TokenSetting ofConnection) {
+        token = ofConnection;
+        token.check(get(Setting.SESSION_TOKEN));
+        token.use(get(Setting.SESSION_TOKEN));
         atConnection.session().forEach(this::requireRightToBecome);
         chosenByClient.forEach(this::requireRightToSet);
         activity.setApplication(get(Setting.APPLICATION_NAME));
@@ -105,7 +111,7 @@ public final class Settings {
 
     public Optional<String> find(String name) {
         return Setting.find(name)
-                .map(this::get)
+                .map(setting -> setting == Setting.SESSION_TOKEN ? token.show() : get(setting))
                 .or(() ->
                         Optional.ofNullable(
                                 current.effective().get(name.toLowerCase(Locale.ROOT))));
@@ -161,6 +167,7 @@ public final class Settings {
         if (setting != null && modesFixed && !normalized.equals(get(setting)))
             refuseChangeOfMode(setting);
         if (value != null) requireRightToBecome(key, normalized);
+        if (value != null && setting == Setting.SESSION_TOKEN) token.check(normalized);
         if (inDefiner.getAsBoolean()
                 && (setting == Setting.ROLE || setting == Setting.SESSION_AUTHORIZATION))
             throw SqlErrors.of(
@@ -219,6 +226,8 @@ public final class Settings {
         if (setting == Setting.TRANSACTION_ISOLATION || setting == Setting.TRANSACTION_READ_ONLY)
             throw SqlException.unsupported("a stored value of " + name)
                     .withHint("Set default_" + name + ".");
+        if (setting == Setting.SESSION_TOKEN)
+            throw SqlException.unsupported("a stored value of " + name);
         var _ = normalize(name, value);
     }
 
@@ -226,7 +235,7 @@ public final class Settings {
     /// parameters of the client's connection take precedence. Only between transactions.
     public void setDefault(String name, String value) {
         String key = canonicalName(name);
-        if (chosenByClient.contains(key)) return;
+        if (chosenByClient.contains(key) || key.equals(Setting.SESSION_TOKEN.sqlName())) return;
         String normalized = normalize(name, value);
         requireRightToBecome(key, normalized);
         Map<String, String> defaults = with(atConnection.session(), key, normalized);
@@ -272,6 +281,8 @@ public final class Settings {
         Map<String, String> old = current.effective();
         boolean changesUser = !snapshot.parsed().user().equals(parsed().user());
         current = snapshot;
+        if (!get(Setting.SESSION_TOKEN).equals(valueIn(old, Setting.SESSION_TOKEN)))
+            token.use(get(Setting.SESSION_TOKEN));
         if (changesUser)
             client.parameterChanged(
                     Setting.IS_SUPERUSER.sqlName(),
@@ -331,6 +342,8 @@ public final class Settings {
     }
 
     private static String normalize(String name, String value) {
+        // Tokens have a limit of their own.
+        if (name.equalsIgnoreCase(Setting.SESSION_TOKEN.sqlName())) return value.strip();
         if (name.length() + value.length() > MAX_SETTING_CHARACTERS)
             throw SqlErrors.of(
                     SqlState.CONFIGURATION_LIMIT_EXCEEDED,

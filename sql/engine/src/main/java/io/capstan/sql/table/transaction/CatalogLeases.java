@@ -79,7 +79,9 @@ record CatalogLeases(Database database) {
     }
 
     boolean isLocal(TableDefinition table) {
-        return table.storage().isRegional() || !table.storage().keyspace().transactional();
+        return table.storage().isRegional()
+                || table.storage().namesLevel()
+                || !table.storage().keyspace().transactional();
     }
 
     /// A statement that uses another table, or misses a new name, asks the leader.

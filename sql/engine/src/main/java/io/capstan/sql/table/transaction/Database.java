@@ -19,6 +19,7 @@ import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.ReadSession;
 import io.capstan.sql.store.WaitLimit;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -59,6 +60,7 @@ public final class Database {
     private final LongSupplier unixMicros;
     private final SequencedSet<TableVersionRow> recentlyWritten = new LinkedHashSet<>();
     private final TemporaryObjects temporary = new TemporaryObjects();
+    private final ReadSession reads = new ReadSession();
     final ReadableKeyspaces readable;
     private long publishedVersion = -1;
     private LocalSequences.Change unannounced = LocalSequences.Change.NONE;
@@ -97,6 +99,10 @@ public final class Database {
 
     public String keyspace() {
         return keyspace;
+    }
+
+    public ReadSession reads() {
+        return reads;
     }
 
     public TemporaryObjects temporary() {

@@ -1,7 +1,6 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.TableDefinition;
@@ -59,7 +58,7 @@ record HeldWrite(TableDefinition table, Bytes key, @Nullable Bytes stored, @Null
         return keyspace().ordered() ? rowKey : Partitioning.HASH.routingKey(rowKey);
     }
 
-    void send(KvDatabase store, @Nullable Consistency level) {
+    void send(KvDatabase store) {
         String name = keyspace().name();
         if (keyspace().conditional()) {
             if (store.compareAndSet(name, key, stored, value)) return;
@@ -67,7 +66,7 @@ record HeldWrite(TableDefinition table, Bytes key, @Nullable Bytes stored, @Null
                     KvException.Kind.SERIALIZATION,
                     "could not serialize access due to concurrent update");
         }
-        if (value == null) store.delete(name, key, level);
-        else store.put(name, key, value, level);
+        if (value == null) store.delete(name, key, null);
+        else store.put(name, key, value, null);
     }
 }

@@ -1,6 +1,5 @@
 package io.capstan.sql.table.transaction;
 
-import java.util.Objects;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -9,10 +8,12 @@ import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,11 @@ public final class LocalChecks {
         }
     }
 
+    /// For the planning of a query that may do without the table's leaders.
+    public void useWeakly(TableDefinition table) {
+        usesLocal |= leases.isLocal(table) && database.store().replicas().allowsLocalStatements();
+    }
+
     void visit(TableDefinition table, Bytes key) {
         lastKeys.replace(table.storage().keyspace().name(), key);
     }
@@ -110,7 +116,9 @@ public final class LocalChecks {
                 && !checks.wasVerifiedInStatement()
                 && !schema.isChanging()
                 && locks.isEmpty()
-                && database.store().replicas().allowsLocalStatements();
+                && (usesLocal
+                        ? database.store().replicas().allowsLocalStatements()
+                        : !database.store().replicas().equals(KvReplicas.NONE));
     }
 
     boolean readsRegionally() {

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.RowsToRead;
@@ -20,7 +21,27 @@ import org.jspecify.annotations.Nullable;
 
 /// A transaction that takes the engine's keys, and stores those of directory tables as
 /// [PartitionedKeys].
-record PartitionedTransaction(KvTransaction store) implements KvTransaction {
+final class PartitionedTransaction implements KvTransaction {
+    private KvTransaction store;
+    private boolean hasOnlyRead = true;
+
+    PartitionedTransaction(KvTransaction store) {
+        this.store = store;
+    }
+
+    boolean hasOnlyRead() {
+        return hasOnlyRead;
+    }
+
+    /// Goes on in another transaction of the store, with the same savepoints: without writes there
+    /// is only one.
+    void replace(KvTransaction next) {
+        Invariant.check(hasOnlyRead, "a transaction with writes or locks is replaced");
+        store.rollback();
+        store = next;
+        var _ = next.savepoint();
+    }
+
     private static List<Bytes> stored(String keyspace, List<Bytes> keys) {
         return KeyspaceNames.isDirectory(keyspace)
                 ? keys.stream().map(key -> PartitionedKeys.stored(keyspace, key)).toList()
@@ -97,11 +118,13 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
 
     @Override
     public List<@Nullable Bytes> lockAll(String keyspace, List<Bytes> keys, LockMode mode) {
+        hasOnlyRead = false;
         return store.lockAll(keyspace, stored(keyspace, keys), mode);
     }
 
     @Override
     public @Nullable Bytes lockNoWait(String keyspace, Bytes key, LockMode mode) {
+        hasOnlyRead = false;
         return store.lockNoWait(keyspace, PartitionedKeys.stored(keyspace, key), mode);
     }
 
@@ -128,11 +151,13 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
 
     @Override
     public void put(String keyspace, Bytes key, Bytes value) {
+        hasOnlyRead = false;
         store.put(keyspace, PartitionedKeys.stored(keyspace, key), value);
     }
 
     @Override
     public void delete(String keyspace, Bytes key) {
+        hasOnlyRead = false;
         store.delete(keyspace, PartitionedKeys.stored(keyspace, key));
     }
 

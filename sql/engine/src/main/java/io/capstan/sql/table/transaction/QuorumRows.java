@@ -2,7 +2,6 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.TableDefinition;
@@ -10,6 +9,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.ReadLevel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,15 +26,12 @@ final class QuorumRows implements RowStore {
     private final TableDefinition table;
     private final boolean inBlock;
     private final Keyspace keyspace;
-    private final @Nullable Consistency level;
+    private final ReadLevel level;
     private final Map<Bytes, @Nullable Bytes> readForWrite = new LinkedHashMap<>();
     private boolean isReadCurrent;
 
     QuorumRows(
-            SqlTransaction transaction,
-            TableDefinition table,
-            @Nullable Consistency level,
-            boolean inBlock) {
+            SqlTransaction transaction, TableDefinition table, ReadLevel level, boolean inBlock) {
         this.store = transaction.database().store();
         this.writes = transaction.quorumWrites();
         this.table = table;
@@ -54,12 +51,12 @@ final class QuorumRows implements RowStore {
         HeldWrite held = writes.heldIn(keyspace);
         return held != null && held.key().equals(key)
                 ? held.value()
-                : store.get(keyspace.name(), key, level);
+                : store.getAt(keyspace.name(), key, level);
     }
 
     @Override
     public KvPage scan(KvScan scan) {
-        KvPage page = store.scan(scan, level);
+        KvPage page = store.scanAt(scan, level);
         HeldWrite held = writes.heldIn(keyspace);
         return held == null ? page : held.over(scan, page);
     }

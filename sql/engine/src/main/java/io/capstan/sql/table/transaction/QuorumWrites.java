@@ -1,6 +1,5 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.SqlCatalog;
@@ -17,15 +16,13 @@ import org.jspecify.annotations.Nullable;
 public final class QuorumWrites {
     private final SqlTransaction transaction;
     private final Isolation isolation;
-    private final @Nullable Consistency level;
     @Nullable HeldWrite held;
     private boolean hasOtherWrites;
     private boolean hadTransactionalWrite;
 
-    QuorumWrites(SqlTransaction transaction, Isolation isolation, @Nullable Consistency level) {
+    QuorumWrites(SqlTransaction transaction, Isolation isolation) {
         this.transaction = transaction;
         this.isolation = isolation;
-        this.level = level;
     }
 
     @Nullable HeldWrite heldIn(Keyspace keyspace) {
@@ -34,7 +31,7 @@ public final class QuorumWrites {
 
     void write(HeldWrite row, boolean inBlock) {
         if (!inBlock) {
-            row.send(transaction.database().store(), level);
+            row.send(transaction.database().store());
             return;
         }
         if (isolation != Isolation.READ_COMMITTED)
@@ -80,6 +77,6 @@ public final class QuorumWrites {
                 && !newest.entry(table.oid()).equals(Optional.of(table)))
             throw SchemaChange.conflict();
         // A row that the block has inserted and deleted again must not delete another's.
-        if (held.stored() != null || held.value() != null) held.send(database.store(), level);
+        if (held.stored() != null || held.value() != null) held.send(database.store());
     }
 }

@@ -1,7 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
@@ -16,6 +16,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +62,8 @@ public final class SqlTransaction {
     private final Database database;
     private final KvTransaction store;
     private final Isolation isolation;
-    private final @Nullable Consistency level;
+
+    private final ReadLevels levels;
     private final SchemaChecks checks;
     private final LocalChecks local;
     private final StatementReads reads;
@@ -86,15 +88,16 @@ public final class SqlTransaction {
             TableLocks tableLocks,
             Isolation isolation,
             boolean readOnly,
-            @Nullable Consistency level) {
+            @Nullable LevelChoice choice) {
         this.database = database;
         this.isolation = isolation;
-        this.level = level;
 
-        this.store = database.begin(isolation, readOnly, level, database.waitLimit());
+        this.levels = new ReadLevels(this, database, isolation, readOnly, choice);
+
+        this.store = levels.store;
         this.checks = new SchemaChecks(database, store, isolation, tableLocks);
         this.tableLocks = tableLocks;
-        this.quorumWrites = new QuorumWrites(this, isolation, level);
+        this.quorumWrites = new QuorumWrites(this, isolation);
         this.removals = new OpenRemovals(database, store);
 
         this.dependencies = new TableDependencies(database, checks, tableLocks);
@@ -108,9 +111,7 @@ public final class SqlTransaction {
                         checks,
                         schema,
                         tableLocks,
-                        isolation == Isolation.READ_COMMITTED
-                                && !(level instanceof Consistency.Eventual)
-                                && !(readOnly && level instanceof Consistency.Bounded));
+                        isolation == Isolation.READ_COMMITTED);
         this.reads = new StatementReads(database.waitLimit());
         store.freshness().cover(this::readableKeyspaces);
     }
@@ -119,6 +120,19 @@ public final class SqlTransaction {
     public List<String> readableKeyspaces() {
         List<String> regional = local.keyspacesToCover();
         return regional.isEmpty() ? database.readable.with(schema.permanentCatalog()) : regional;
+    }
+
+    public ReadLevels levels() {
+        return levels;
+    }
+
+    /// Whether the statement could start again in another transaction of the store.
+    boolean mayLeaveSnapshot() {
+        return !writesOrLocks()
+                && tableLocks.isEmpty()
+                && !readsThePast
+                && (database.waitLimit().maySuspend() || tableLocks.mayRepeatStatement())
+                && (isolation == Isolation.READ_COMMITTED || !checks.wasEverVerified());
     }
 
     public LocalChecks local() {
@@ -196,8 +210,8 @@ public final class SqlTransaction {
         return inBlock;
     }
 
-    @Nullable Consistency level() {
-        return level;
+    ReadLevel level() {
+        return levels.outsideSnapshots();
     }
 
     SkippedLocks skippedLocks() {
@@ -215,6 +229,7 @@ public final class SqlTransaction {
 
     /// Starts a statement, and returns the state before it.
     public Savepoint beginStatement(boolean insideBlock) {
+        levels.beginAttempt();
         inBlock = insideBlock;
         protectsTables |= insideBlock;
         checks.tolerate(null);
@@ -247,7 +262,8 @@ public final class SqlTransaction {
     /// Keeps the snapshot of a statement that goes on reading after such a statement. Returns what
     /// resumes it; empty if the two can only share it.
     public Optional<Runnable> holdSnapshot(StatementView view) {
-        if (isolation != Isolation.READ_COMMITTED) return Optional.empty();
+        if (isolation != Isolation.READ_COMMITTED || levels.readsAtReplicas())
+            return Optional.empty();
         if (!checks.wasVerifiedInStatement() && !needsNoCatalogRead && !local.verifyTables())
             verifyCatalogInSnapshot();
         store.freshness().settle();
@@ -334,9 +350,7 @@ public final class SqlTransaction {
 
     /// Whether its reads, locks and commit can be suspended.
     public boolean canSuspend() {
-        return !schema.isChanging()
-                && quorumWrites.held == null
-                && !(level instanceof Consistency.Eventual);
+        return !schema.isChanging() && quorumWrites.held == null && levels.canSuspend();
     }
 
     /// Notes that the statement reads or writes the table's rows. If the transaction has changed
@@ -348,8 +362,13 @@ public final class SqlTransaction {
                 && !table.storage().isTemporary()
                 && !KeyspaceNames.belongsToSql(keyspace.name()))
             database.readable.add(keyspace.name());
-        local.use(table);
+        announce(table);
         schema.useRows(table);
+    }
+
+    /// Lets the statement choose where it verifies the catalog.
+    public void announce(TableDefinition table) {
+        if (!levels.readsAtReplicas(table)) local.use(table);
     }
 
     /// For a schema statement: locks what it has changed, and keeps out the writers where the rows
@@ -365,13 +384,13 @@ public final class SqlTransaction {
         Keyspace keyspace = table.storage().keyspace();
         checks.addRead(table);
         checks.requireTolerable(table, schema.committed());
-        if (keyspace.transactional()) return new TransactionalRows(this, table);
+        if (keyspace.transactional()) return levels.rows(table);
         if (readsThePast && !isDump)
             throw SqlException.unsupported("AS OF SYSTEM TIME for a table without transactions");
         verifyCatalogAtAnyReplica();
         if (keyspace.hasCells()) return availableWrites().rows(table);
         return quorumRows.computeIfAbsent(
-                keyspace, _ -> new QuorumRows(this, table, level, inBlock));
+                keyspace, _ -> new QuorumRows(this, table, level(), inBlock));
     }
 
     /// Where to write to this storage of the table within the transaction.
@@ -412,6 +431,7 @@ public final class SqlTransaction {
 
     /// The same for row locks, which conflict with fewer table locks.
     public void dependOnLocks(TableDefinition table) {
+        if (TableVersionRow.existsFor(table)) levels.requireSnapshot();
         local.use(table);
         if (table.storage().keyspace().transactional() && !table.storage().isTemporary())
             quorumWrites.noteTransactionalWrite();
@@ -456,13 +476,13 @@ public final class SqlTransaction {
 
     /// Runs a read that also verifies the catalog and new dependencies.
     <T extends @Nullable Object> T read(Function<KvTransaction, T> read) {
-        return checks.verifyWith(schema.committed(), inBlock, read);
+        return levels.await(() -> checks.verifyWith(schema.committed(), inBlock, read));
     }
 
     /// The same for the rows of a table, whose own shards may be enough.
     <T extends @Nullable Object> T read(TableDefinition table, Function<KvTransaction, T> read) {
         return local.readsRegionally() && local.trustsLease()
-                ? local.read(TableVersionRow.of(table), read)
+                ? levels.await(() -> local.read(TableVersionRow.of(table), read))
                 : read(read);
     }
 
@@ -559,14 +579,18 @@ public final class SqlTransaction {
 
     /// Verifies the catalog with a read of its own, unless the statement has already done so.
     public void verifyCatalog() {
-        if (needsNoCatalogRead || checks.isUpToDate()) return;
+        if (isCatalogVerified()) return;
         if (!local.verifyCatalog()) verifyCatalogInSnapshot();
     }
 
     /// "No such table" and many other errors may only mean that the cached catalog is old.
     public void verifyCatalogAfter(SqlException error) {
-        if (needsNoCatalogRead || checks.isUpToDate()) return;
+        if (isCatalogVerified()) return;
         if (!local.confirms(error)) verifyCatalogInSnapshot();
+    }
+
+    private boolean isCatalogVerified() {
+        return needsNoCatalogRead || checks.isUpToDate() || levels.readsAtReplicas();
     }
 
     private void verifyCatalogInSnapshot() {
@@ -596,7 +620,7 @@ public final class SqlTransaction {
 
     /// Quorum tables must stay available while the catalog's shard has no leader.
     private void verifyCatalogAtAnyReplica() {
-        if (needsNoCatalogRead || checks.isUpToDate()) return;
+        if (isCatalogVerified()) return;
         if (!local.trustsLease()) verifyCatalogInSnapshot();
         needsNoCatalogRead = true;
     }
@@ -618,6 +642,7 @@ public final class SqlTransaction {
     /// Waits for the schema changes that cannot run beside this one, and switches to the newest
     /// catalog.
     public SchemaChange lockCatalog() {
+        levels.requireSnapshot();
         allowRestart(false);
         return schema.lockCatalog();
     }
