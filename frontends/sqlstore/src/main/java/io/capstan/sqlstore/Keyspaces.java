@@ -198,7 +198,7 @@ public final class Keyspaces {
         table.scan(Bytes.EMPTY, Bytes.wrap(new byte[1]), _ -> {});
         return switch (protocols.guarantees(table.policy())) {
             case ParseResult.Value<Guarantees>(Guarantees guarantees) ->
-                    GuaranteeCard.format(name, guarantees)
+                    GuaranteeCard.format(name, guarantees, placement)
                             + (placement.isNone() ? declaredLine(table) : "");
             case ParseResult.Invalid<Guarantees>(String message) -> message;
         };

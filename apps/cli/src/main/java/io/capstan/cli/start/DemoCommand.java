@@ -21,6 +21,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Locality;
+import io.capstan.core.locality.Placement;
 import io.capstan.node.Protocols;
 import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.Addresses;
@@ -319,7 +320,10 @@ public final class DemoCommand implements Callable<Integer> {
             for (Table table : new SampleTables(client, replicas).createAndAwait()) {
                 terminal.out()
                         .println(
-                                TableCommand.card(table.entry(), SystemGroupSize.forNodes(nodes))
+                                TableCommand.card(
+                                                table.entry(),
+                                                Placement.NONE,
+                                                SystemGroupSize.forNodes(nodes))
                                         + ClusterPlacements.card(
                                                         client.catalog(ReadOptions.DEFAULT),
                                                         table.entry(),

@@ -15,6 +15,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.CopyRules;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.FeedSupport;
@@ -124,6 +125,8 @@ final class TableAlterCommand implements Callable<Integer> {
                         : Protocols.REGISTRY.alter(old.policy(), flags.given());
         if (!(check instanceof PolicyCheck.Accepted(TablePolicy policy, List<String> notices)))
             throw server.usage(check.toString());
+        Placement places =
+                ClusterPlacements.placement(client.catalog(ReadOptions.DEFAULT), old.id());
         int oldVoters = client.catalog(ReadOptions.DEFAULT).systemVoters();
         Optional<Directory> directory =
                 Directories.find(client.catalog(ReadOptions.DEFAULT), old.id());
@@ -147,9 +150,9 @@ final class TableAlterCommand implements Callable<Integer> {
                                 ? asJson(old, altered, directory.isPresent())
                                 : asText(
                                         old,
-                                        card(old, oldVoters, directory),
+                                        card(old, places, oldVoters, directory),
                                         altered,
-                                        card(altered, voters, directory)));
+                                        card(altered, places, voters, directory)));
         notices.forEach(notice -> terminal.err().println("note: " + notice));
         if (copies && FeedSupport.obstacle(policy).isPresent())
             terminal.err()
@@ -176,8 +179,9 @@ final class TableAlterCommand implements Callable<Integer> {
         terminal.err().println(progress);
     }
 
-    private static String card(TableEntry table, int voters, Optional<Directory> directory) {
-        String card = TableCommand.card(table, voters);
+    private static String card(
+            TableEntry table, Placement places, int voters, Optional<Directory> directory) {
+        String card = TableCommand.card(table, places, voters);
         return directory
                 .map(its -> DirectoryOptions.cardOf(card, its.entries().size()))
                 .orElse(card);

@@ -148,7 +148,7 @@ public final class TableCommand implements Runnable {
                 ? json(table, options(table, placement.directory().isPresent()))
                         .putAll(placement.fields())
                         .toString()
-                : placement.addTo(card(table, systemVoters));
+                : placement.addTo(card(table, placement.placement(), systemVoters));
     }
 
     private static boolean lacksSpares(CapstanClient client, TableEntry table) {
@@ -248,10 +248,10 @@ public final class TableCommand implements Runnable {
     }
 
     /// The table's guarantees, as text, with a system group of so many voters.
-    public static String card(TableEntry table, int systemVoters) {
+    public static String card(TableEntry table, Placement placement, int systemVoters) {
         return switch (Protocols.REGISTRY.guarantees(table.policy())) {
             case ParseResult.Value<Guarantees>(Guarantees all) ->
-                    GuaranteeCard.format(table.name(), all, systemVoters);
+                    GuaranteeCard.format(table.name(), all, placement, systemVoters);
             case ParseResult.Invalid<Guarantees>(String message) -> table.name() + ": " + message;
         };
     }

@@ -1,5 +1,6 @@
 package io.capstan.cli.verify;
 
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
@@ -7,6 +8,7 @@ import io.capstan.core.locality.Locality;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.Frontend;
 import io.capstan.core.policy.FrontendCard;
+import io.capstan.core.policy.Guarantees;
 import io.capstan.node.Protocols;
 import io.capstan.server.local.LocalRegions;
 import io.capstan.verify.live.WireTable;
@@ -71,13 +73,15 @@ final class ThroughOptions {
                             through,
                             options,
                             localities,
-                            stored ->
+                            (stored, places) ->
                                     claimed.apply(
                                             through.card(
-                                                    value(
-                                                            Protocols.REGISTRY.guarantees(stored),
-                                                            ""))));
+                                                    stored.name(), guarantees(stored), places)));
                 });
+    }
+
+    private Guarantees guarantees(TableEntry table) {
+        return value(Protocols.REGISTRY.guarantees(table.policy()), "");
     }
 
     private SortedMap<String, String> withPlacement(SortedMap<String, String> policy) {

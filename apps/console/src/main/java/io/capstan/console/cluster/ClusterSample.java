@@ -18,7 +18,7 @@ import java.util.SortedMap;
 /// What the nodes reported at about one moment, and the catalog as this node knows it.
 ///
 /// `self`: the name of this node. `nodes` are ordered by name. `directories`: the rows of all
-/// tables' directories.
+/// tables' directories. `placements`: those of their placements.
 public record ClusterSample(
         String self,
         long timeMillis,
@@ -26,7 +26,8 @@ public record ClusterSample(
         List<TableEntry> tables,
         List<ShardDescriptor> shards,
         List<Job> jobs,
-        SortedMap<Bytes, Bytes> directories) {
+        SortedMap<Bytes, Bytes> directories,
+        SortedMap<Bytes, Bytes> placements) {
     /// A node, with what it answered. `replicas`: those of its `/status`, with all fields.
     public record Node(
             NodeEntry entry,

@@ -16,6 +16,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.json.JsonFields;
 import io.capstan.json.MalformedJson;
@@ -55,6 +56,7 @@ public final class ClusterSampler {
     private List<TableEntry> tables = List.of();
     private List<Job> jobs = List.of();
     private SortedMap<Bytes, Bytes> directories = new TreeMap<>();
+    private SortedMap<Bytes, Bytes> placements = new TreeMap<>();
     private volatile List<ShardDescriptor> shards = List.of();
 
     public ClusterSampler(RestartableNode node, ClusterAccess access) {
@@ -90,7 +92,8 @@ public final class ClusterSampler {
                         tables,
                         shards,
                         jobs,
-                        directories);
+                        directories,
+                        placements);
         expiresNanos = System.nanoTime() + interval().toNanos();
         return latest;
     }
@@ -117,6 +120,7 @@ public final class ClusterSampler {
             shards = catalog.shards();
             jobs = ClusterJobs.all(catalog);
             directories = catalog.rows(Directory.PREFIX);
+            placements = catalog.rows(Placement.PREFIX);
             return !catalog.isFallback();
         } catch (CapstanException unavailable) {
             return false;

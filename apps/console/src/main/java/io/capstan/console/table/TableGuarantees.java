@@ -9,6 +9,7 @@ import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
@@ -54,7 +55,11 @@ public record TableGuarantees(String card, List<Level> levels) {
         TableEntry table = sample.table(request.table());
         Guarantees guarantees = guarantees(table);
         String card =
-                GuaranteeCard.format(table.name(), guarantees, SystemGroupSize.of(sample.shards()));
+                GuaranteeCard.format(
+                        table.name(),
+                        guarantees,
+                        Placement.in(sample.placements(), table.id()),
+                        SystemGroupSize.of(sample.shards()));
         return new TableGuarantees(
                 Directory.in(sample.directories(), table.id())
                         .map(directory -> DirectoryOptions.cardOf(card, directory.entries().size()))

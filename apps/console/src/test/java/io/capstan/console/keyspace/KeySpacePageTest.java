@@ -45,7 +45,8 @@ class KeySpacePageTest {
                             List.of(new TableEntry(TABLE, "t", TablePolicy.DEFAULT)),
                             IntStream.range(0, 1_000).mapToObj(KeySpacePageTest::shard).toList(),
                             List.of(job(1, 3, Job.State.RUNNING), job(2, 999, Job.State.DONE)),
-                            directory()),
+                            directory(),
+                            new TreeMap<>()),
                     ClusterStatistics.UNKNOWN);
 
     private static ShardDescriptor shard(int id) {

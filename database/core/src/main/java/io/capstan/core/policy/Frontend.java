@@ -2,6 +2,7 @@ package io.capstan.core.policy;
 
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.Placement;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -33,9 +34,10 @@ public enum Frontend {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    public FrontendCard card(Guarantees table) {
+    /// `storedName`: the name of the cluster's table that has the rows.
+    public FrontendCard card(String storedName, Guarantees table, Placement placement) {
         return switch (this) {
-            case SQL -> new SqlCard(table).card();
+            case SQL -> new SqlCard(storedName, table, placement).card();
             case CQL -> GatewayCards.cql(table);
             case DYNAMODB -> GatewayCards.dynamoDb(table);
             case ETCD -> GatewayCards.etcd(table);

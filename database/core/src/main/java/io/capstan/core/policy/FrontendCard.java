@@ -12,12 +12,21 @@ import java.util.function.UnaryOperator;
 /// What a table guarantees to the clients of a [Frontend]. The printed card and the checks of
 /// `capstan verify --through` both follow from its `promises`, and from their modes.
 ///
+/// @param connections what a new connection needs
 /// @param wording the lines that are not derived here; its `partition` line is a suffix
 @Internal
 public record FrontendCard(
-        Guarantees table, List<Availability> promises, CardText wording, String feed) {
+        Guarantees table,
+        List<Availability> promises,
+        Requirement connections,
+        CardText wording,
+        String feed) {
     /// The isolation of a SQL transaction that names none.
     public static final Isolation SQL_ISOLATION = Isolation.READ_COMMITTED;
+
+    FrontendCard(Guarantees table, List<Availability> promises, CardText wording, String feed) {
+        this(table, promises, Requirement.of(0), wording, feed);
+    }
 
     public FrontendCard {
         promises = List.copyOf(promises);
@@ -59,7 +68,8 @@ public record FrontendCard(
     }
 
     private FrontendCard with(UnaryOperator<Availability> change, CardText text) {
-        return new FrontendCard(table, promises.stream().map(change).toList(), text, feed);
+        return new FrontendCard(
+                table, promises.stream().map(change).toList(), connections, text, feed);
     }
 
     /// As [GuaranteeCard#format], with this title.
@@ -83,7 +93,7 @@ public record FrontendCard(
         return "a side " + String.join("; ", sides);
     }
 
-    private static String list(List<String> words) {
+    static String list(List<String> words) {
         return words.size() == 1
                 ? words.getFirst()
                 : String.join(", ", words.subList(0, words.size() - 1)) + " and " + words.getLast();

@@ -2,6 +2,7 @@ package io.capstan.core.policy;
 
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.locality.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,9 +15,14 @@ public final class GuaranteeCard {
     /// The card as text, without a newline at the end. The table of a [Frontend] gets the card of
     /// that protocol.
     public static String format(String table, Guarantees guarantees) {
+        return format(table, guarantees, Placement.NONE);
+    }
+
+    /// What a SQL table depends on follows from its placement too.
+    public static String format(String table, Guarantees guarantees, Placement placement) {
         TablePolicy policy = guarantees.policy();
         return Frontend.of(table, policy)
-                .map(frontend -> frontend.card(guarantees).format(table))
+                .map(frontend -> frontend.card(table, guarantees, placement).format(table))
                 .orElseGet(() ->
                         format(
                                 table,
@@ -40,8 +46,9 @@ public final class GuaranteeCard {
 
     /// The card of a table in a cluster whose system group has so many voters. It has a further
     /// line if that group survives fewer failures than the table.
-    public static String format(String table, Guarantees guarantees, int systemVoters) {
-        return format(table, guarantees) + systemGroupLine(guarantees, systemVoters);
+    public static String format(
+            String table, Guarantees guarantees, Placement placement, int systemVoters) {
+        return format(table, guarantees, placement) + systemGroupLine(guarantees, systemVoters);
     }
 
     /// The further line, after a newline; empty if there is none.

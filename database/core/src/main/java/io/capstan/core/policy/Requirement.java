@@ -17,6 +17,7 @@ public record Requirement(int replicas, boolean isLocal, List<Dependency> others
     /// Another table that a request uses.
     public enum Dependency {
         SYSTEM_GROUP("the system group", true),
+        SYSTEM_GROUP_COPY("the system group", false),
         SQL_CATALOG("the database's catalog", true),
         SQL_CATALOG_COPY("the database's catalog", false),
         CQL_REGISTERS("the table's Paxos registers", true),

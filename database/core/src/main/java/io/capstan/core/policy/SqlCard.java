@@ -3,6 +3,7 @@ package io.capstan.core.policy;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.Availability.Kind;
 import io.capstan.core.policy.Requirement.Dependency;
 import io.capstan.core.version.ConflictRule;
@@ -10,10 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Derives the card of a table as SQL statements with default settings meet it.
-record SqlCard(Guarantees table) {
+///
+/// `keyspace` is named as in the engine's `KeyspaceNames`, which says how the table is stored.
+record SqlCard(String keyspace, Guarantees table, Placement placement) {
+    private static final Requirement CONNECTIONS =
+            Requirement.of(0).and(Dependency.SYSTEM_GROUP_COPY).and(Dependency.SQL_CATALOG_COPY);
+
     FrontendCard card() {
         AccessMode usual = AccessMode.of(AccessMode.DEFAULT, table, policy().consistency());
-        List<Availability> promises = new ArrayList<>(Availability.ofReads(table, usual, "reads"));
+        List<Availability> promises = new ArrayList<>(reads(usual, "reads"));
         promises.add(new Availability(Kind.WRITE, usual, "writes", writes()));
         if (hasTransactions() || hasCells()) {
             promises.add(new Availability(Kind.INCREMENT, usual, "writes", writes()));
@@ -23,17 +29,17 @@ record SqlCard(Guarantees table) {
             if (!level.equals(usual.level())
                     && table.checkLevel("", level) instanceof LevelCheck.Allowed)
                 promises.addAll(
-                        Availability.ofReads(
-                                table,
-                                AccessMode.of(level.toString(), table, level),
-                                "reads at " + level));
+                        reads(AccessMode.of(level.toString(), table, level), "reads at " + level));
         promises.add(
                 new Availability(
                         Kind.GENERATED_KEY,
                         usual,
                         "generated keys",
-                        merges() ? writes() : writes().and(Dependency.SQL_CATALOG)));
-        return new FrontendCard(table, promises, wording(usual), FeedSupport.cardText(policy()));
+                        reservesKeys() || holdsCatalog()
+                                ? writes()
+                                : writes().and(Dependency.SQL_CATALOG)));
+        return new FrontendCard(
+                table, promises, CONNECTIONS, wording(usual), FeedSupport.cardText(policy()));
     }
 
     private TablePolicy policy() {
@@ -44,8 +50,42 @@ record SqlCard(Guarantees table) {
         return policy().has(Trait.TRANSACTIONS);
     }
 
-    private boolean merges() {
-        return !policy().has(Trait.ONE_ORDER);
+    private boolean holdsCatalog() {
+        return keyspace.matches("sql\\.[^.]*");
+    }
+
+    private boolean isKind(String kind) {
+        return keyspace.matches("sql\\.[^.]*\\." + kind + "_\\d+");
+    }
+
+    /// Its own shards hold the versions of its schema.
+    private boolean isRegional() {
+        return hasTransactions()
+                && (isKind("directory") || (isKind("table") && !placement.options().isEmpty()));
+    }
+
+    private boolean reservesKeys() {
+        return !hasTransactions()
+                || isKind("directory")
+                || (isRegional() && !placement.places().isEmpty());
+    }
+
+    /// Other tables with transactions check their schema at the catalog's leader.
+    private Requirement withSchema(Requirement rows) {
+        return hasTransactions() && !holdsCatalog() && !isRegional()
+                ? rows.and(Dependency.SQL_CATALOG)
+                : rows;
+    }
+
+    private List<Availability> reads(AccessMode mode, String label) {
+        return Availability.ofReads(table, mode, label).stream()
+                .map(read ->
+                        read.lasts().isEmpty()
+                                        && !read.mode().level().equals(Consistency.EVENTUAL)
+                                        && read.needs().equals(Requirement.ofWrites(table))
+                                ? read.needing(withSchema(read.needs()))
+                                : read)
+                .toList();
     }
 
     private boolean hasCells() {
@@ -54,12 +94,14 @@ record SqlCard(Guarantees table) {
 
     /// A statement reads a row before it writes it.
     private Requirement writes() {
-        return Requirement.ofWrites(table).and(Requirement.ofReads(table, policy().consistency()));
+        return withSchema(
+                Requirement.ofWrites(table)
+                        .and(Requirement.ofReads(table, policy().consistency())));
     }
 
     private CardText wording(AccessMode usual) {
         CardText text = table.rules().card(table);
-        if (!writes().equals(Requirement.ofWrites(table)))
+        if (writes().replicas() > Requirement.ofWrites(table).replicas())
             text = text.withSurvives(text.survives() + "; a write also reads its row");
         return text.withReads(readsLine(usual))
                 .withPartition(conflicts())
@@ -69,11 +111,12 @@ record SqlCard(Guarantees table) {
 
     private String readsLine(AccessMode usual) {
         return usual.describe()
+                + (usual.isSessionLevel() ? "; all connections of a node are one session" : "")
                 + "; capstan.consistency chooses another level"
                 + policy().floor().map(least -> ", never below " + least).orElse("")
                 + (table.supports(Consistency.LINEARIZABLE) ? "" : ", but not linearizable")
                 + (hasTransactions() && !usual.isLinearizable()
-                        ? "; writes, locks, constraints and SERIALIZABLE always read the latest rows"
+                        ? "; this level is for queries under READ COMMITTED, before a transaction's first write or lock"
                         : "");
     }
 
@@ -91,17 +134,26 @@ record SqlCard(Guarantees table) {
                     + " by default, REPEATABLE READ or SERIALIZABLE on request"
                     + (policy().commitWait() ? "; each commit waits twice clock.max_error" : "");
         return hasCells()
-                ? "all writes take effect or none, but not at one moment, and without isolation or row locks"
+                ? "all writes take effect or none, but not at one moment, and without isolation or row locks; the batch log is in the table's own shards"
                 : "reads freely, without isolation, and writes one row and nothing else";
     }
 
     private String needsLine() {
-        return "a majority of the database's catalog for schema changes"
-                + (merges()
-                        ? ", and once a node has used up its reserved values of a sequence"
-                        : " and sequences")
-                + (hasCells()
-                        ? "; that majority also for a transaction that writes tables with transactions too. The batch log is in the table's own shards"
-                        : "");
+        List<String> uses = new ArrayList<>(List.of("schema changes"));
+        if (isRegional())
+            uses.addAll(
+                    List.of(
+                            "higher isolation levels",
+                            "table locks",
+                            "foreign keys to other tables"));
+        if (hasCells()) uses.add("commits together with tables that have transactions");
+        uses.add(
+                reservesKeys()
+                        ? "sequences, once a node has restarted or used up its reserved values"
+                        : "sequences");
+        return "a majority of the database's catalog for "
+                + FrontendCard.list(uses)
+                + "; for new connections, "
+                + CONNECTIONS.describe(policy().replicas());
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.Placement;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,8 @@ class FrontendCardTest {
     @Test
     void aSqlWriteNeedsTheReplicasOfARead() {
         FrontendCard card =
-                Frontend.SQL.card(
+                derived(
+                        Frontend.SQL,
                         table("replication=quorum conflict=lww read_quorum=3 write_quorum=1"));
         assertThat(card.promisesOf(Availability.Kind.WRITE))
                 .singleElement()
@@ -34,8 +36,8 @@ class FrontendCardTest {
     @Test
     void aFloorRemovesTheWeakMode() {
         Guarantees table = table("consistency_floor=linearizable");
-        assertThat(Frontend.SQL.card(table).modes()).allMatch(AccessMode::isLinearizable);
-        assertThat(Frontend.ETCD.card(table).modes()).allMatch(AccessMode::isLinearizable);
+        assertThat(derived(Frontend.SQL, table).modes()).allMatch(AccessMode::isLinearizable);
+        assertThat(derived(Frontend.ETCD, table).modes()).allMatch(AccessMode::isLinearizable);
     }
 
     @Test
@@ -46,9 +48,25 @@ class FrontendCardTest {
 
     @Test
     void theTextFollowsThePromises() {
-        assertThat(Frontend.ETCD.card(table("replicas=3")).claimingAvailability().format("keys"))
+        assertThat(
+                        derived(Frontend.ETCD, table("replicas=3"))
+                                .claimingAvailability()
+                                .format("keys"))
                 .contains(
                         "a side with any node serves reads, writes, transactions and serializable reads");
+    }
+
+    @Test
+    void onlyAPlacedTableWritesWithoutTheCatalog() {
+        Placement eu = Placement.parse("placement=region=eu");
+        assertThat(GuaranteeCard.format("sql.shop.table_7", table("replicas=3"), eu))
+                .contains("2 of 3 replicas serves reads, writes, transactions and generated keys");
+        assertThat(card("sql.shop.table_7", "replicas=3"))
+                .contains("and a majority of the database's catalog serves reads, writes");
+    }
+
+    private static FrontendCard derived(Frontend frontend, Guarantees table) {
+        return frontend.card(frontend.word() + ".shop", table, Placement.NONE);
     }
 
     private static String card(String name, String options) {

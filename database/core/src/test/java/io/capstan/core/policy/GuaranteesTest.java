@@ -6,6 +6,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.quorum.MajorityQuorum;
 import io.capstan.core.shard.Partitioning;
 import java.time.Duration;
@@ -34,9 +35,12 @@ class GuaranteesTest {
     @Test
     void theCardSaysIfTheSystemGroupSurvivesLessThanTheTable() {
         Guarantees five = guarantees(policy(5, Consistency.LINEARIZABLE, Optional.empty()));
-        assertThat(GuaranteeCard.format("t", five, 1)).contains("system group has one voter");
-        assertThat(GuaranteeCard.format("t", five, 3)).contains("only 1 of its 3 voters down");
-        assertThat(GuaranteeCard.format("t", five, 5)).isEqualTo(GuaranteeCard.format("t", five));
+        assertThat(GuaranteeCard.format("t", five, Placement.NONE, 1))
+                .contains("system group has one voter");
+        assertThat(GuaranteeCard.format("t", five, Placement.NONE, 3))
+                .contains("only 1 of its 3 voters down");
+        assertThat(GuaranteeCard.format("t", five, Placement.NONE, 5))
+                .isEqualTo(GuaranteeCard.format("t", five));
     }
 
     @Test

@@ -113,7 +113,13 @@ record PolicyAlteration(SchemaEdit edit) {
                 TableConversion.run(
                         edit,
                         table,
-                        target.create(() -> showCard("old " + table.name(), from, "")));
+                        target.create(() ->
+                                showCard(
+                                        "old " + table.name(),
+                                        name,
+                                        from,
+                                        store().shards().placement(name),
+                                        "")));
                 return;
             }
         } else if (asMap(written).keySet().stream().anyMatch(MergedColumns::isOption)) {
@@ -144,9 +150,10 @@ record PolicyAlteration(SchemaEdit edit) {
         boolean shares = !storage.isKeyValueTable() && KeyspaceNames.isShared(name);
         // The placement of a shared keyspace is not the table's to remove.
         SortedMap<String, String> named = changes.change(Placement.NONE).options();
+        Placement oldPlacement = store().shards().placement(name);
         Placement placement =
                 (shares ? new TableOptions(changes.ofPolicy(), named) : changes)
-                        .change(store().shards().placement(name));
+                        .change(oldPlacement);
         Keyspace keyspace = storage.keyspace();
         if (!shares) {
             alterOnline(name, changes);
@@ -170,10 +177,15 @@ record PolicyAlteration(SchemaEdit edit) {
             else TableConversion.run(edit, table, altered);
         }
         if (!to.equals(from)) {
-            showCard("old " + table.name(), from, "");
-            showCard("new " + table.name(), to, placement.isNone() ? "" : placementLines(keyspace));
+            showCard("old " + table.name(), name, from, oldPlacement, "");
+            showCard(
+                    "new " + table.name(),
+                    keyspace.name(),
+                    to,
+                    placement,
+                    placement.isNone() ? "" : placementLines(keyspace));
         } else if (!changes.ofPlacement().isEmpty()) {
-            showCard(table.name(), to, placementLines(keyspace));
+            showCard(table.name(), keyspace.name(), to, placement, placementLines(keyspace));
         }
     }
 
@@ -276,12 +288,17 @@ record PolicyAlteration(SchemaEdit edit) {
         return store().shards().placementLines(keyspace.name());
     }
 
-    private void showCard(String title, TablePolicy policy, String moreLines) {
+    private void showCard(
+            String title,
+            String keyspace,
+            TablePolicy policy,
+            Placement placement,
+            String moreLines) {
         if (edit.protocols().guarantees(policy)
                 instanceof ParseResult.Value<Guarantees>(Guarantees guarantees))
             edit.notice(
                     Notice.of(
-                            Frontend.SQL.card(guarantees).format(title)
+                            Frontend.SQL.card(keyspace, guarantees, placement).format(title)
                                     + GuaranteeCard.systemGroupLine(
                                             guarantees, store().systemVoters())
                                     + moreLines));

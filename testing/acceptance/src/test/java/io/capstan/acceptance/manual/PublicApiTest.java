@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.RepositoryRoot;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.junit.CapstanExtension;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,12 +58,19 @@ class PublicApiTest {
                 .isEmpty();
     }
 
+    private static boolean isCallbackOfJunit(Class<?> type, String name) {
+        return type == CapstanExtension.class
+                && name.startsWith("org.junit.jupiter.api.extension.");
+    }
+
     private static Stream<String> exposures(Class<?> type, Set<String> listed) {
         return PublicApi.signatures(type)
                 .flatMap(signature ->
                         all(FULL_NAME, signature)
                                 .filter(name -> !listed.contains(name) && !isOfJdk(name))
-                                .filter(name -> !name.equals(ONLY_LIBRARY_TYPE))
+                                .filter(name ->
+                                        !name.equals(ONLY_LIBRARY_TYPE)
+                                                && !isCallbackOfJunit(type, name))
                                 .map(name -> name + " in " + signature));
     }
 

@@ -51,7 +51,7 @@ public record TableLayout(
 
     private TableId idOf(Requirement.Dependency other) {
         return switch (other) {
-            case SYSTEM_GROUP -> TableId.SYSTEM;
+            case SYSTEM_GROUP, SYSTEM_GROUP_COPY -> TableId.SYSTEM;
             case SQL_CATALOG, SQL_CATALOG_COPY -> named("sql\\.capstan");
             case CQL_REGISTERS -> named("cql-paxos\\..*");
             case CQL_BATCH_LOG -> named("cql-batches");

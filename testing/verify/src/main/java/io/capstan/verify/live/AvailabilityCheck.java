@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -33,7 +32,8 @@ import java.util.stream.Collectors;
 /// The other requests are sent once, and all join the history. Each node reads what the others have
 /// written during the cut, so a level that is claimed falsely fails without luck.
 final class AvailabilityCheck {
-    /// The last requests wait so long after the cut, so that no lease from before it helps.
+    /// Random requests run so long after the cut, so that no lease from before it helps the last
+    /// ones.
     private static final Duration HOLD = Duration.ofSeconds(6);
 
     /// For elections and for the detection of failures. A promise that takes longer is broken.
@@ -132,7 +132,9 @@ final class AvailabilityCheck {
                     .set(PartitionShape.apart(apart, without(apart)), new LinkFault.Stall());
         clients.forEach(CardClient::close);
         onEach(asked, node -> write(outage, node));
-        TimeUnit.NANOSECONDS.sleep(outage.startNanos() + HOLD.toNanos() - run.recorder().now());
+        onEach(
+                asked,
+                node -> clients.get(node - 1).workUntil(outage.startNanos() + HOLD.toNanos()));
         clients.forEach(CardClient::close);
         onEach(asked, node -> askAll(outage, node));
         if (kind == FaultKind.KILL) cluster.start(apart.getFirst(), NodeClocks.ACCURATE);
@@ -179,6 +181,7 @@ final class AvailabilityCheck {
     private boolean isPromised(Availability promise, Outage outage, int node) {
         Duration latest = PATIENCE.plusNanos(run.recorder().now() - outage.startNanos());
         return promise.lasts().map(time -> time.compareTo(latest) > 0).orElse(true)
+                && outage.layout().meets(table.card().connections(), node, sideOf(outage, node))
                 && outage.layout().meets(promise.needs(), node, sideOf(outage, node));
     }
 

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -42,11 +43,17 @@ final class CardClient implements WorkloadClient {
 
     @Override
     public void work() throws InterruptedException {
-        long pauseMillis = 0;
-        while (!run.recorder().isFull() && !run.stop().await(pauseMillis, TimeUnit.MILLISECONDS)) {
-            Optional<String> failure = next();
-            pauseMillis = failure.isPresent() ? RETRY_MILLIS : random.below(MAX_PAUSE_MILLIS);
-        }
+        workWhile(() -> run.stop().getCount() > 0);
+    }
+
+    void workUntil(long nanos) throws InterruptedException {
+        workWhile(() -> run.recorder().now() < nanos);
+    }
+
+    private void workWhile(BooleanSupplier goesOn) throws InterruptedException {
+        while (goesOn.getAsBoolean() && !run.recorder().isFull())
+            TimeUnit.MILLISECONDS.sleep(
+                    next().isPresent() ? RETRY_MILLIS : random.below(MAX_PAUSE_MILLIS));
     }
 
     private Optional<String> next() {

@@ -8,10 +8,10 @@ import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.ClusterPlacements;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Locality;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.AccessMode;
 import io.capstan.core.policy.Availability;
 import io.capstan.core.policy.Frontend;
@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /// The table of a run that goes through the protocol of another database. Its card is derived from
 /// the policy that the front end has really given it.
@@ -40,7 +40,7 @@ public final class WireTable {
     private final Frontend frontend;
     private final SortedMap<String, String> options;
     private final List<Locality> localities;
-    private final Function<TablePolicy, FrontendCard> cardOf;
+    private final BiFunction<TableEntry, Placement, FrontendCard> cardOf;
     private Optional<Created> created = Optional.empty();
 
     /// `localities`: one for each node, or none.
@@ -48,7 +48,7 @@ public final class WireTable {
             Frontend frontend,
             SortedMap<String, String> options,
             List<Locality> localities,
-            Function<TablePolicy, FrontendCard> cardOf) {
+            BiFunction<TableEntry, Placement, FrontendCard> cardOf) {
         this.frontend = frontend;
         this.options = options;
         this.localities = localities;
@@ -79,7 +79,14 @@ public final class WireTable {
                     WireSession.open(
                             frontend, cluster.frontendAddress(1), AccessMode.DEFAULT, PATIENCE)) {
                 session.createTable(options);
-                FrontendCard card = cardOf.apply(newestTable(client).policy());
+                TableEntry entry = newestTable(client);
+                FrontendCard card =
+                        cardOf.apply(
+                                entry,
+                                ClusterPlacements.placement(
+                                        client.catalog(ReadOptions.DEFAULT), entry.id()));
+                // Clients take a failure of this for a fault, so it must work without one.
+                session.continueFrom(session);
                 if (!card.promisesOf(Availability.Kind.INCREMENT).isEmpty())
                     ((SqlSession) session)
                             .createCounter(
