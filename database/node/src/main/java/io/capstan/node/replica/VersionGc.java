@@ -203,7 +203,7 @@ public final class VersionGc implements HostPart {
         }
         // The feed of a copy needs the deletions, however long the copy takes.
         if (slot.store.mergesConcurrentWrites()
-                && catalog.copies().runningFrom(slot.store.descriptor().table()).isPresent()) {
+                && catalog.copies().needDeletionsOf(slot.store.descriptor().table())) {
             run.wasHeldBack = true;
             return true;
         }
