@@ -1,5 +1,6 @@
 package io.capstan.sqlsim;
 
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.trace.CoverageMark;
@@ -155,7 +156,13 @@ public record SqlPlan(
         return marks;
     }
 
-    @Override
+    /// A table that acknowledges a write at one replica may lose it with that disk.
+@Override
+public boolean tolerates(FaultKind kind) {
+ return programs != Programs.CONVERSIONS || !List.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.RESTORE).contains(kind);
+}
+
+@Override
     public boolean createsDirectories() {
         return hasDirectories;
     }

@@ -1,5 +1,6 @@
 package io.capstan.replication.quorum.repair;
 
+import io.capstan.core.version.ConflictRule;
 import io.capstan.core.Bytes;
 import io.capstan.core.crdt.ArchiveRows;
 import io.capstan.core.id.ReplicaId;
@@ -281,14 +282,19 @@ public final class MerkleSync {
     private boolean isLostValue(
             MemberSync of, @Nullable VersionedRow here, VersionedRow merged, VersionedRow theirs) {
         for (RowVersion each : theirs.versions())
-            if ((here == null || !here.versions().contains(each))
+            if ((here == null || !hasVersion(here, each))
                     && merged.versions().contains(each)
                     && each.isLive(state.now.hybrid())
                     && of.ourMutations.contains(each.dot())) return true;
         return false;
     }
 
-    private void reportRepaired(int rows, ReplicaId from) {
+    /// A version loses the cells that later writes replace, so replicas can have it in two forms.
+private boolean hasVersion(VersionedRow row, RowVersion version) {
+ return state.policy.conflict() == ConflictRule.CELLS ? row.versions().stream().anyMatch(own -> own.dot().equals(version.dot())) : row.versions().contains(version);
+}
+
+private void reportRepaired(int rows, ReplicaId from) {
         repairedRows += rows;
         state.out.publish(new ActorEvent.RowsRepaired(rows, from));
     }

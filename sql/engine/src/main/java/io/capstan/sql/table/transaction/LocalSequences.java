@@ -61,9 +61,7 @@ public record LocalSequences(long catalogVersion, SortedMap<Integer, Long> spans
     public static boolean worksAlone(TableDefinition table) {
         TableStorage storage = table.storage();
         return !storage.keyspace().transactional()
-                || storage.isDirectory()
-                || storage.options().stream()
-                        .anyMatch(option -> option.startsWith(Placement.PLACES + "="));
+                || storage.isRegional();
     }
 
     /// Hibernate ties its sequences to their tables only by a name, if at all. But it takes ranges
