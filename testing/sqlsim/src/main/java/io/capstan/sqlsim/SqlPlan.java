@@ -1,6 +1,5 @@
 package io.capstan.sqlsim;
 
-import io.capstan.sim.fault.FaultKind;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.trace.CoverageMark;
@@ -8,6 +7,7 @@ import io.capstan.sim.cache.MemoryPlan;
 import io.capstan.sim.cache.NearCachePlan;
 import io.capstan.sim.copy.CopyPlan;
 import io.capstan.sim.copy.LeaderlessFeedPlan;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.feed.FeedPlan;
 import io.capstan.sim.overload.OverloadPlan;
 import io.capstan.sim.program.ProgramsPlan;
@@ -157,12 +157,13 @@ public record SqlPlan(
     }
 
     /// A table that acknowledges a write at one replica may lose it with that disk.
-@Override
-public boolean tolerates(FaultKind kind) {
- return programs != Programs.CONVERSIONS || !List.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.RESTORE).contains(kind);
-}
+    @Override
+    public boolean tolerates(FaultKind kind) {
+        return programs != Programs.CONVERSIONS
+                || !List.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.RESTORE).contains(kind);
+    }
 
-@Override
+    @Override
     public boolean createsDirectories() {
         return hasDirectories;
     }

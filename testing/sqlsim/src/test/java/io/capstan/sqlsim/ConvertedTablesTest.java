@@ -2,34 +2,46 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.catalog.TableFence;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.TransactionQuery;
 import java.util.List;
-import io.capstan.core.catalog.TableFence;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// ALTER TABLE between policies with and without transactions, on a cluster.
+@Tag("slow")
 class ConvertedTablesTest extends AvailableCases {
     private static final String TO_RAFT = "alter table t set (replication = raft)";
 
     private boolean isClosed;
-private boolean isAboutToCommit;
-private boolean isConverted;
+    private boolean isAboutToCommit;
+    private boolean isConverted;
 
     private void beginTheWayBack() {
-        there.process().startThread(0, () -> isConverted = there.execute(TO_RAFT).count() == 0, () -> {});
+        there.process()
+                .startThread(0, () -> isConverted = there.execute(TO_RAFT).count() == 0, () -> {});
     }
 
     @Test
     void rowsIndexesAndTriggersSurviveEveryKindOfChange() {
-        run(here, "create table t (id int primary key, likes int, tags text[], name text)", "create index on t (name)",
-            "create function f() returns trigger language plpgsql as 'begin new.likes = old.likes + 1; return new; end'",
-            "create trigger counts before update on t for each row execute function f()",
-            "insert into t values (1, 5, '{b,a,b}', 'x'), (2, null, null, 'y')");
+        run(
+                here,
+                "create table t (id int primary key, likes int, tags text[], name text)",
+                "create index on t (name)",
+                "create function f() returns trigger language plpgsql as 'begin new.likes = old.likes + 1; return new; end'",
+                "create trigger counts before update on t for each row execute function f()",
+                "insert into t values (1, 5, '{b,a,b}', 'x'), (2, null, null, 'y')");
 
-        for (String change : List.of("set (replication = multi_primary, shards = 2, counters = likes)", "set (sets = tags, partitioning = range)", "reset (counters)", "set (replication = quorum)", "set (replication = raft)")) {
+        for (String change :
+                List.of(
+                        "set (replication = multi_primary, shards = 2, counters = likes)",
+                        "set (sets = tags, partitioning = range)",
+                        "reset (counters)",
+                        "set (replication = quorum)",
+                        "set (replication = raft)")) {
             run(here, "alter table t " + change);
             run(there, "update t set name = name where name = 'x'");
         }
@@ -40,10 +52,20 @@ private boolean isConverted;
 
     @Test
     void tablesOfWholeRowsConvertAlsoWithoutAFeed() {
-        run(here, "create table t (id int primary key, n int) with (replication = quorum, shards = 1, ttl = '1h')", "insert into t values (1, 2)", "alter table t set (ttl = none)");
+        run(
+                here,
+                "create table t (id int primary key, n int) with (replication = quorum, shards = 1, ttl = '1h')",
+                "insert into t values (1, 2)",
+                "alter table t set (ttl = none)");
         assertFails("0A000", "insert into t values (2), (3)");
 
-        run(here, "alter table t set (replication = quorum)", "insert into t values (2), (3)", "alter table t set (conditional = on)", "alter table t set (replication = primary_backup, ack = async)", TO_RAFT);
+        run(
+                here,
+                "alter table t set (replication = quorum)",
+                "insert into t values (2), (3)",
+                "alter table t set (conditional = on)",
+                "alter table t set (replication = primary_backup, ack = async)",
+                TO_RAFT);
 
         assertEverywhere("select sum(id), sum(n) from t", "6|2");
     }
@@ -79,10 +101,12 @@ private boolean isConverted;
         assertEverywhere("select count(*) from t", "1");
     }
 
-@Override
-void sentBySql(Operation operation) {
- if (operation instanceof Command command && TableFence.isChange(command) && command.writes().getFirst() instanceof Mutation.Put put)
-  isClosed = TableFence.decode(put.value()).stage() == TableFence.Stage.CLOSED;
- isAboutToCommit |= isClosed && operation instanceof TransactionQuery.Read;
-}
+    @Override
+    void sentBySql(Operation operation) {
+        if (operation instanceof Command command
+                && TableFence.isChange(command)
+                && command.writes().getFirst() instanceof Mutation.Put put)
+            isClosed = TableFence.decode(put.value()).stage() == TableFence.Stage.CLOSED;
+        isAboutToCommit |= isClosed && operation instanceof TransactionQuery.Read;
+    }
 }

@@ -80,7 +80,7 @@ public record CopyRules(ProtocolRegistry protocols, String table, TablePolicy fr
                             + table
                             + "', and this would "
                             + lost.get()
-                            + "; create another SQL table, and fill it with INSERT ... SELECT",
+                            + "; convert the SQL table with ALTER TABLE ... SET (...)",
                     unchanged(changes));
         if (GatewayTables.gatewayOf(table, from.keepsPrefixes() || to.keepsPrefixes()).isPresent()
                 && (changeForSql(to).isPresent() || from.keepsPrefixes() != to.keepsPrefixes()))

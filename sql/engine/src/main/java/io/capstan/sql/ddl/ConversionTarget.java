@@ -44,7 +44,8 @@ record ConversionTarget(
 
     /// A table of whole rows gets cells only if the statement names its replication.
     private boolean changesFormat() {
-        if (!isPossible(options())) return false;
+        if (!isPossible(options()))
+            return changes.keySet().stream().anyMatch(MergedColumns::isOption);
         TableDefinition after = table.withStorage(draft(options()));
         return !MergedColumns.of(after).equals(MergedColumns.of(table))
                 || (after.hasCells() != table.hasCells()

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexMethod;
+import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
@@ -62,7 +63,10 @@ record StorageOptions(SchemaEdit edit) {
         if (written.stream().anyMatch(option -> option.value() != null))
             throw new SqlException(
                     SqlState.SYNTAX_ERROR, "RESET must not include values for parameters");
-        removeFromDefinition(oid, written);
+        // Only a conversion may remove counters and sets, because their cells have another form.
+        removeFromDefinition(
+                oid,
+                written.stream().filter(option -> !MergedColumns.isOption(option.name())).toList());
         replace(oid, written, List.of());
     }
 

@@ -114,9 +114,11 @@ final class SessionFunctions {
     private static long nextValue(Arguments call) {
         if (!SchemaDefinition.isTemporary(call.int8(0)))
             context(call).requireReadWrite("nextval()");
-        if (context(call).names().catalog().entry(call.int4(0)).orElse(null) instanceof SequenceDefinition known && context(call).sequences().isLocal(known))
- context(call).transaction().local().useLocalSequence();
-return context(call).sequences().nextValue(sequence(call, "wU"));
+        if (context(call).names().catalog().entry(call.int4(0)).orElse(null)
+                        instanceof SequenceDefinition known
+                && context(call).sequences().isLocal(known))
+            context(call).transaction().local().useLocalSequence();
+        return context(call).sequences().nextValue(sequence(call, "wU"));
     }
 
     private static long lastValue(Arguments call) {

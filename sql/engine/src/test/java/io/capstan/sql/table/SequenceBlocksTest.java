@@ -2,6 +2,8 @@ package io.capstan.sql.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
+import io.capstan.sql.layout.SequenceCounter;
 import io.capstan.sql.session.TestDatabase;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +50,14 @@ class SequenceBlocksTest {
 
         assertThat(node.rows(INSERT)).containsExactly("60001");
         assertThat(other.rows(INSERT)).containsExactly("110001");
+    }
+
+    @Test
+    void aCounterWithAnEpochKeepsItsBytes() {
+        Bytes row = new SequenceCounter(5, true).encode(9);
+
+        assertThat(row.hex()).isEqualTo("010000000000000005010000000000000009");
+        assertThat(SequenceCounter.epoch(row)).isEqualTo(9);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.capstan.replication.quorum.repair;
 
-import io.capstan.core.version.ConflictRule;
 import io.capstan.core.Bytes;
 import io.capstan.core.crdt.ArchiveRows;
 import io.capstan.core.id.ReplicaId;
@@ -8,6 +7,7 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.DotSet;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.kernel.actor.ActorEvent;
@@ -290,11 +290,13 @@ public final class MerkleSync {
     }
 
     /// A version loses the cells that later writes replace, so replicas can have it in two forms.
-private boolean hasVersion(VersionedRow row, RowVersion version) {
- return state.policy.conflict() == ConflictRule.CELLS ? row.versions().stream().anyMatch(own -> own.dot().equals(version.dot())) : row.versions().contains(version);
-}
+    private boolean hasVersion(VersionedRow row, RowVersion version) {
+        return state.policy.conflict() == ConflictRule.CELLS
+                ? row.versions().stream().anyMatch(own -> own.dot().equals(version.dot()))
+                : row.versions().contains(version);
+    }
 
-private void reportRepaired(int rows, ReplicaId from) {
+    private void reportRepaired(int rows, ReplicaId from) {
         repairedRows += rows;
         state.out.publish(new ActorEvent.RowsRepaired(rows, from));
     }

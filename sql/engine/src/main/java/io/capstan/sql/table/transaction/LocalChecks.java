@@ -102,9 +102,11 @@ public final class LocalChecks {
     }
 
     /// The statement draws from a sequence whose values the node has reserved.
-public void useLocalSequence() { usesLocal = true; }
+    public void useLocalSequence() {
+        usesLocal = true;
+    }
 
-/// For the planning of a query that may do without the table's leaders.
+    /// For the planning of a query that may do without the table's leaders.
     public void useWeakly(TableDefinition table) {
         usesLocal |= leases.isLocal(table) && database.store().replicas().allowsLocalStatements();
     }

@@ -1,6 +1,5 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.core.locality.Placement;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -60,8 +59,7 @@ public record LocalSequences(long catalogVersion, SortedMap<Integer, Long> spans
 
     public static boolean worksAlone(TableDefinition table) {
         TableStorage storage = table.storage();
-        return !storage.keyspace().transactional()
-                || storage.isRegional();
+        return !storage.keyspace().transactional() || storage.isRegional();
     }
 
     /// Hibernate ties its sequences to their tables only by a name, if at all. But it takes ranges
