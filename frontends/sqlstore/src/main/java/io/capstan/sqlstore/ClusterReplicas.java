@@ -60,7 +60,11 @@ record ClusterReplicas(CapstanClient client, Keyspaces keyspaces, VersionCopies 
 
     @Override
     public void suspect(String keyspace) {
-        keyspaces.run(() -> watch(keyspace).suspect());
+        try {
+            keyspaces.run(() -> watch(keyspace).suspect());
+        } catch (KvException _) {
+            // A keyspace that cannot be found has no leader to watch.
+        }
     }
 
     private LeaderWatch watch(String keyspace) {

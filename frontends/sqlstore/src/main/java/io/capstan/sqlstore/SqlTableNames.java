@@ -4,6 +4,7 @@ import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.wire.MalformedDataException;
@@ -14,11 +15,13 @@ import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.store.Keyspace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Finds out which SQL tables the key-value tables `sql.NAME.*` hold, to show them to people.
@@ -57,6 +60,43 @@ public final class SqlTableNames {
                                 names.getOrDefault(table.name(), table.name()),
                                 table.policy()))
                 .toList();
+    }
+
+    /// The tables with transactions that SQL reads below `linearizable` unless it is told
+    /// otherwise, by name.
+    public static SortedMap<String, Consistency> withWeakLevels(CapstanClient client) {
+        SortedMap<String, Consistency> levels = new TreeMap<>();
+        for (TableEntry stored : client.tables()) {
+            Keyspace keyspace = Keyspace.of(stored.name(), stored.policy());
+            Consistency level = stored.policy().consistency();
+            if (!keyspace.transactional()
+                    || keyspace.isOfGateway()
+                    || level instanceof Consistency.Linearizable) continue;
+            if (!KeyspaceNames.belongsToSql(stored.name())) levels.put(stored.name(), level);
+            KeyspaceNames.databaseOf(stored.name())
+                    .ifPresent(database ->
+                            namesIn(client, database, stored.name())
+                                    .forEach(name -> levels.put(name, level)));
+        }
+        return levels;
+    }
+
+    private static List<String> namesIn(CapstanClient client, String database, String keyspace) {
+        try {
+            SqlCatalog catalog = catalog(client, database);
+            return catalog.tables().stream()
+                    .filter(table ->
+                            table.storage().keyspace().name().equals(keyspace)
+                                    && catalog.entry(table.schemaOid()).isPresent())
+                    .map(table ->
+                            Grant.sqlName(
+                                    database,
+                                    catalog.schema(table.schemaOid()).name(),
+                                    table.name()))
+                    .toList();
+        } catch (CapstanException | MalformedDataException _) {
+            return List.of(keyspace);
+        }
     }
 
     private static SqlCatalog catalog(CapstanClient client, String database) {

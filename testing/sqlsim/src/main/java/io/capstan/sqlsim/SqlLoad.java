@@ -4,6 +4,7 @@ import io.capstan.backup.BackupException;
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Locality;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
 import io.capstan.sim.invariant.ViolationCollector;
@@ -24,6 +25,7 @@ import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.IndexBuilds;
 import io.capstan.sqlsim.program.KeptLocks;
 import io.capstan.sqlsim.program.ListAppend;
+import io.capstan.sqlsim.program.LoneRegion;
 import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Migrations;
 import io.capstan.sqlsim.program.MovingKeys;
@@ -39,6 +41,7 @@ import io.capstan.sqlsim.program.SqlAttempt;
 import io.capstan.sqlsim.program.SqlAudit;
 import io.capstan.sqlsim.program.SqlRun;
 import io.capstan.sqlsim.program.Tenants;
+import io.capstan.sqlsim.program.TravellingUsers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -114,7 +117,12 @@ final class SqlLoad implements ClientLoad {
         changesPolicies = random.chance(RUNS_WITH_POLICIES) && !checksFreshness;
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
         needsNewestVersion =
-                hasDirectories || checksFreshness || chosen == SqlPlan.Programs.OBJECTS;
+                hasDirectories
+                        || checksFreshness
+                        || chosen == SqlPlan.Programs.LEVELS
+                        || chosen == SqlPlan.Programs.OBJECTS;
+        if (chosen == SqlPlan.Programs.LEVELS && !plan.hasOperator())
+            world.setLocalities(place -> new Locality("", "z" + place));
         if (chosen != SqlPlan.Programs.USUAL) {
             programs.subList(1, programs.size()).clear();
             programs.addAll(
@@ -127,6 +135,7 @@ final class SqlLoad implements ClientLoad {
                                 List.of(
                                         new FreshCounters(
                                                 random.nextBoolean(), plan.hasOperator()));
+                        case LEVELS -> List.of(new TravellingUsers(), new LoneRegion(world, run));
                         case OBJECTS -> ObjectPrograms.all();
                     });
         }

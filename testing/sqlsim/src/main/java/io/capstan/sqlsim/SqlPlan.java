@@ -24,6 +24,7 @@ import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.KeptLocks;
+import io.capstan.sqlsim.program.LoneRegion;
 import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.ObjectPrograms;
 import io.capstan.sqlsim.program.Restores;
@@ -32,6 +33,7 @@ import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlMark;
 import io.capstan.sqlsim.program.SqlRun;
 import io.capstan.sqlsim.program.Tenants;
+import io.capstan.sqlsim.program.TravellingUsers;
 import io.capstan.sqlsim.saga.SagaWorkload;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +65,7 @@ public record SqlPlan(
         LOCKS("sql-locks"),
         CONVERSIONS("sql-conversions"),
         FRESH("sql-fresh"),
+        LEVELS("sql-levels"),
         OBJECTS("sql-objects");
 
         private final String workload;
@@ -148,6 +151,12 @@ public record SqlPlan(
                                     case CONVERSIONS -> ConvertedTables.Mark.values();
                                     case LOCKS -> KeptLocks.Mark.values();
                                     case FRESH -> FreshCounters.Mark.values();
+                                    case LEVELS ->
+                                            Stream.<CoverageMark[]>of(
+                                                            TravellingUsers.Mark.values(),
+                                                            LoneRegion.Mark.values())
+                                                    .flatMap(Stream::of)
+                                                    .toArray(CoverageMark[]::new);
                                     case OBJECTS -> ObjectPrograms.Mark.values();
                                 }));
         if (reshards) marks.addAll(List.of(Splits.Mark.values()));

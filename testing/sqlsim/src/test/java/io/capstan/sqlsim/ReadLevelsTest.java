@@ -3,12 +3,14 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.SessionTokenText;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.ShardId;
 import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlstore.SqlTableNames;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -127,6 +129,8 @@ class ReadLevelsTest extends RegionCases {
 
     @Test
     void aWeakReadStaysInItsRegion() {
+        assertThat(on(app.process(), () -> SqlTableNames.withWeakLevels(app.process().client())))
+                .isEqualTo(Map.of("capstan/public/prices", Consistency.EVENTUAL));
         delayAll(50);
         assertReadsOldRow("eventual", "select n from prices");
         assertThat(millisOf(() -> run(app, "begin", "select n from prices", "commit")))

@@ -99,6 +99,7 @@ public final class GrantCommand implements Callable<Integer> {
                                                 + tables);
                     client.changeRoles(changes);
                     printResult(client);
+                    if (!grants) UnreachedNodes.warn(terminal, server);
                     return ExitCode.OK;
                 });
     }

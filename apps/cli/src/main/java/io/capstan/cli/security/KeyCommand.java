@@ -90,6 +90,7 @@ public final class KeyCommand {
                         return ExitCode.FAILED;
                     }
                     client.changeRoles(List.of(key.revocation()));
+                    UnreachedNodes.warn(terminal, server);
                     terminal.out().println("revoked the key " + key);
                     return ExitCode.OK;
                 });

@@ -10,6 +10,7 @@ import io.capstan.core.access.RoleChange;
 import io.capstan.json.JsonObject;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -61,6 +62,8 @@ abstract class RoleSubcommands {
                 client -> {
                     client.changeRoles(List.of(changes));
                     terminal.out().println(confirmation);
+                    if (Stream.of(changes).noneMatch(RoleChange.Create.class::isInstance))
+                        UnreachedNodes.warn(terminal, server);
                     return ExitCode.OK;
                 });
     }

@@ -4,12 +4,16 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.status.StatusQuery;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.format.Feature;
 import io.capstan.json.JsonObject;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.VersionReport;
+import io.capstan.sqlstore.SqlTableNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -24,6 +28,7 @@ record VersionActions(Terminal terminal, ServerOptions server, String command, b
     int show(Function<ClusterReport, List<String>> details) {
         return withReport(cluster -> {
             if (!json) details.apply(cluster).forEach(terminal.out()::println);
+            if (cluster.version().canBeRaised()) listWeakLevels(cluster.version());
             return print(cluster.version());
         });
     }
@@ -33,6 +38,7 @@ record VersionActions(Terminal terminal, ServerOptions server, String command, b
             VersionReport report = cluster.version();
             if (report.newest() <= report.active()) return print(report);
             if (!report.canBeRaised()) return failed("not raised: " + report.line());
+            listWeakLevels(report);
             return server.withClient(
                     terminal,
                     client -> {
@@ -40,6 +46,29 @@ record VersionActions(Terminal terminal, ServerOptions server, String command, b
                         return awaitVersion(report.newest());
                     });
         });
+    }
+
+    private void listWeakLevels(VersionReport report) {
+        int since = Feature.LOCAL_STATEMENTS.since();
+        if (report.active() >= since || report.newest() < since) return;
+        var out = json ? terminal.err() : terminal.out();
+        var _ =
+                server.withClient(
+                        terminal,
+                        client -> {
+                            SortedMap<String, Consistency> levels =
+                                    SqlTableNames.withWeakLevels(client);
+                            if (levels.isEmpty()) return ExitCode.OK;
+                            out.println(
+                                    "From version "
+                                            + since
+                                            + " on, SQL reads these tables at their own level:");
+                            levels.forEach(
+                                    (name, level) -> out.println("  " + name + ": " + level));
+                            out.println(
+                                    "To keep a table's reads as they are: ALTER TABLE ... SET (consistency = 'linearizable'), or capstan table alter");
+                            return ExitCode.OK;
+                        });
     }
 
     private int awaitVersion(long version) {

@@ -155,6 +155,7 @@ public final class Engine {
         return new NodeRefresh(
                 store,
                 blocks,
+                storedRoles,
                 name ->
                         new Database(
                                 store,

@@ -11,6 +11,7 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.LocalSequences;
 import io.capstan.sql.table.transaction.SequenceBlocks;
+import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.TableSwitch;
 import java.time.Duration;
 import java.util.List;
@@ -27,11 +28,17 @@ public final class NodeRefresh {
 
     private final KvDatabase store;
     private final SequenceBlocks blocks;
+    private final StoredRoles roles;
     private final Function<String, Database> databases;
     private List<String> names = List.of();
     private int roundsUntilListing;
 
-    NodeRefresh(KvDatabase store, SequenceBlocks blocks, Function<String, Database> databases) {
+    NodeRefresh(
+            KvDatabase store,
+            SequenceBlocks blocks,
+            StoredRoles roles,
+            Function<String, Database> databases) {
+        this.roles = roles;
         this.store = store;
         this.blocks = blocks;
         this.databases = databases;
@@ -70,6 +77,7 @@ public final class NodeRefresh {
 
     /// Follows what another node has just changed. Any thread may call it. Returns whether it has.
     public boolean follow(String name) {
+        roles.expire();
         Runnable work =
                 () -> {
                     Database database = databases.apply(name);

@@ -32,6 +32,7 @@ record RoleCommands(SessionContext context) {
         context.requireReadWrite(statement.command());
         context.transaction().verifyCatalog();
         var _ = access().roles().newest();
+        if (Revocations.include(statement)) context.state().noteRevocation();
         switch (statement) {
             case RoleStatement.Define define -> definitions().define(define);
             case RoleStatement.Membership change -> definitions().change(change);

@@ -171,6 +171,7 @@ record StatementPlanner(
         if (!DdlStatements.isTransactional(ddl, context.database().store().protocols()))
             context.state().requireNoBlock(DdlStatements.command(ddl));
         String tag = DdlStatements.run(ddl, context, context.access(), context.settings()::notice);
+        if (Revocations.include(ddl)) context.state().noteRevocation();
         context.state().cursors().requireRowsInPlace(context.transaction().catalog(), tag);
         if (ddl instanceof Ddl.CreateSchema schema) new SchemaElements(session, schema).run();
         return StatementResult.of(tag);

@@ -49,6 +49,7 @@ final class TransactionState {
     private @Nullable SqlTransaction started;
     private @Nullable Long startMicros;
     private @Nullable Long number;
+    private boolean revokes;
 
     TransactionState(
             Database database,
@@ -149,6 +150,10 @@ final class TransactionState {
                 command + " cannot run inside a transaction block");
     }
 
+    void noteRevocation() {
+        revokes = true;
+    }
+
     void beginBlock() {
         status = TransactionStatus.IN_BLOCK;
         startMicros = startMicros();
@@ -218,8 +223,10 @@ final class TransactionState {
         List<String> droppedRoles = roles.beforeCommit();
         if (notifications.pending().isEmpty()) commitStore();
         else notifications.commit(started, this::commitStore);
+        boolean hasRevoked = revokes;
         end(true);
         roles.afterCommit(droppedRoles);
+        if (hasRevoked) Revocations.announce(roles.context());
     }
 
     /// The part of [#commit] that waits, unless the session holds table locks or advisory locks.
@@ -234,6 +241,7 @@ final class TransactionState {
         return tableLocks.isEmpty()
                 && advisoryLocks.isEmpty()
                 && pastReads.isEmpty()
+                && !revokes
                 && !roles.roles().hasPending()
                 && notifications.pending().isEmpty()
                 && !cursors.isComputing()
@@ -326,6 +334,7 @@ final class TransactionState {
         status = TransactionStatus.IDLE;
         startMicros = null;
         number = null;
+        revokes = false;
         deferredChecks.close();
         deferredChecks = new DeferredChecks();
         savepoints.clear();

@@ -97,6 +97,10 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         if (copiesVersions) startThread(COPIER_STALL_CHANCE, copies::maintain, () -> {});
     }
 
+    public boolean runsOn(SimNode other) {
+        return node.equals(other);
+    }
+
     public boolean isAlive() {
         return !ended && node.isUp() && node.incarnation() == incarnation;
     }

@@ -15,6 +15,7 @@ import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.ReadLevel;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -48,7 +49,11 @@ final class AvailableRows implements RowStore {
     long lockedBytes;
     List<Integer> updatedOnConflict = List.of();
 
-    AvailableRows(AvailableWrites writes, TableDefinition table) {
+    /// That of its own statement, also if a cursor is fetched later.
+    private final ReadLevel level;
+
+    AvailableRows(AvailableWrites writes, TableDefinition table, ReadLevel level) {
+        this.level = level;
         this.writes = writes;
         this.table = table;
         format = new RowCells(table);
@@ -86,7 +91,8 @@ final class AvailableRows implements RowStore {
             else missing.put(key, CellLayout.storedKey(table, key));
         }
         if (!missing.isEmpty()) {
-            Iterator<Cells> stored = writes.getAll(table, List.copyOf(missing.values())).iterator();
+            Iterator<Cells> stored =
+                    writes.getAll(table, List.copyOf(missing.values()), level).iterator();
             for (Bytes key : missing.keySet()) found.put(key, remember(key, stored.next()));
         }
         return keys.stream().map(key -> Objects.requireNonNull(found.get(key))).toList();
@@ -108,7 +114,7 @@ final class AvailableRows implements RowStore {
     }
 
     private KvPage scanRows(KvScan scan) {
-        KvPage page = CellLayout.scan(table, scan, writes::scan);
+        KvPage page = CellLayout.scan(table, scan, stored -> writes.scan(stored, level));
         SortedMap<Bytes, RowEdit> rows = new TreeMap<>();
         for (KvPage.Entry row : page.entries())
             rows.put(
@@ -135,7 +141,7 @@ final class AvailableRows implements RowStore {
                                 scan.to(),
                                 Math.min(scan.limit(), MAX_ENTRIES),
                                 scan.continuation()),
-                        writes::scan);
+                        stored -> writes.scan(stored, level));
         SortedMap<Bytes, Bytes> rowKeys =
                 new TreeMap<>(within(writes.held().entriesOf(index), scan, page, true));
         for (KvPage.Entry entry : page.entries()) {

@@ -13,6 +13,7 @@ import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.ReadLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,8 @@ public final class AvailableStorage implements WriteTarget {
     }
 
     public KvPage scan(KvScan scan) {
-        KvPage page = CellLayout.scan(table, scan, stored -> store.scan(stored, null));
+        KvPage page =
+                CellLayout.scan(table, scan, stored -> store.scan(stored, ReadLevel.of(null)));
         List<KvPage.Entry> rows = new ArrayList<>();
         for (KvPage.Entry entry : page.entries()) {
             Bytes row = format.row(Cells.decode(entry.value()));
@@ -56,7 +58,7 @@ public final class AvailableStorage implements WriteTarget {
                 store.getAll(
                         keyspace,
                         keys.stream().map(key -> CellLayout.storedKey(table, key)).toList(),
-                        null)) rows.add(format.row(cells));
+                        ReadLevel.of(null))) rows.add(format.row(cells));
         return rows;
     }
 
@@ -88,7 +90,7 @@ public final class AvailableStorage implements WriteTarget {
 
     /// The same for storage that only loads have written, and they to all replicas.
     public void fillUnpublished(List<Integer> storageIds) {
-        fill(storageIds, scan -> store.scan(scan, null));
+        fill(storageIds, scan -> store.scan(scan, ReadLevel.of(null)));
     }
 
     private void fill(List<Integer> storageIds, Function<KvScan, KvPage> source) {
@@ -119,7 +121,9 @@ public final class AvailableStorage implements WriteTarget {
     /// Deletes earlier rows or entries of the table. The store keeps the keyspace that it has read,
     /// so `isGarbage` is asked after that: a later restore creates another.
     void remove(int storageId, BooleanSupplier isGarbage) {
-        new KvCursor(scan -> store.scan(scan, null), KvScan.of(keyspace, KeyRange.ALL, PAGE_ROWS))
+        new KvCursor(
+                        scan -> store.scan(scan, ReadLevel.of(null)),
+                        KvScan.of(keyspace, KeyRange.ALL, PAGE_ROWS))
                 .forEachPage(page -> {
                     long startMicros = database.unixMicros();
                     List<KvPage.Entry> unused =

@@ -12,6 +12,7 @@ import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.ReadLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,7 @@ public final class AvailableWrites {
     AvailableRows rows(TableDefinition table) {
         AvailableRows rows = inStatement.get(table.oid());
         if (rows == null || !rows.format().table().equals(table)) {
-            rows = new AvailableRows(this, table);
+            rows = new AvailableRows(this, table, transaction.level());
             inStatement.put(table.oid(), rows);
         }
         return rows;
@@ -76,12 +77,12 @@ public final class AvailableWrites {
                 positions.stream().map(position -> table.columns().get(position).number()).toList();
     }
 
-    List<Cells> getAll(TableDefinition table, List<Bytes> keys) {
-        return store.getAll(table.storage().keyspace().name(), keys, transaction.level());
+    List<Cells> getAll(TableDefinition table, List<Bytes> keys, ReadLevel level) {
+        return store.getAll(table.storage().keyspace().name(), keys, level);
     }
 
-    KvPage scan(KvScan scan) {
-        return store.scan(scan, transaction.level());
+    KvPage scan(KvScan scan, ReadLevel level) {
+        return store.scan(scan, level);
     }
 
     void requireWritable(TableDefinition table) {

@@ -228,6 +228,7 @@ public final class ReadLevels {
 
     /// Returns whether the statement should start again, on another route.
     public boolean leaveRoute(KvException failure) {
+        if (failure.kind() == KvException.Kind.UNAVAILABLE) replicas.suspect(database.keyspace());
         ReadRoute next = route.after(failure).orElse(null);
         if (next == null || staysAtReplicas || !store.hasOnlyRead()) return false;
         if (next == ReadRoute.ANY_REPLICAS)

@@ -39,6 +39,12 @@ public final class StoredRoles {
                 : newest(database);
     }
 
+    /// The next use reads the row.
+    public void expire() {
+        Copy known = copy;
+        copy = new Copy(known.row(), known.roles(), Long.MIN_VALUE);
+    }
+
     public Roles newest(Database database) {
         database.waitLimit().requireThread();
         return newest(database, database.store().keyspacesAtHand());
