@@ -4,11 +4,13 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.request.Result;
 import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.port.RowProgramRunner;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// The port [Readers] on a pool of threads, one for each core.
+/// The port [Readers] on a pool of threads, one for each core, and another pool for jobs that wait
+/// for the disk.
 ///
 /// Jobs start in the order in which they would end if each had a thread at once. So the first part
 /// of a scan overtakes the long parts of others, but none waits for ever. The node limits their
@@ -18,6 +20,9 @@ public final class ReaderThreads implements Readers, AutoCloseable {
     private static final int MAX_PART_ROWS = 32_768;
 
     private static final long NANOS_PER_ROW = 1_000;
+
+    /// A fast disk needs about this many reads at once.
+    private static final int DISK_THREADS = 32;
 
     /// Gets the results, on the reader's thread.
     @FunctionalInterface
@@ -40,11 +45,20 @@ public final class ReaderThreads implements Readers, AutoCloseable {
     private final RowProgramRunner programs;
     private final Listener listener;
     private final ThreadPoolExecutor pool;
+    private final ThreadPoolExecutor diskPool =
+            new ThreadPoolExecutor(
+                    DISK_THREADS,
+                    DISK_THREADS,
+                    1,
+                    TimeUnit.MINUTES,
+                    new LinkedBlockingQueue<>(),
+                    Thread.ofPlatform().name("capstan-fetch").daemon().factory());
 
     /// Each thread runs `onStart` first.
     public ReaderThreads(RowProgramRunner programs, Runnable onStart, Listener listener) {
         this.programs = programs;
         this.listener = listener;
+        diskPool.allowCoreThreadTimeOut(true);
         int threads = Runtime.getRuntime().availableProcessors();
         pool =
                 new ThreadPoolExecutor(
@@ -67,19 +81,25 @@ public final class ReaderThreads implements Readers, AutoCloseable {
     public void start(long ticket, Job job) {
         long dueNanos =
                 System.nanoTime() + Math.min(job.maxExamined(), MAX_PART_ROWS) * NANOS_PER_ROW;
-        pool.execute(
-                new Task(
-                        dueNanos,
-                        () ->
-                                listener.readFinished(
-                                        ticket,
-                                        job.run(programs, MAX_PART_ROWS, System::nanoTime))));
+        (job.waitsForDisk() ? diskPool : pool)
+                .execute(
+                        new Task(
+                                dueNanos,
+                                () ->
+                                        listener.readFinished(
+                                                ticket,
+                                                job.run(
+                                                        programs,
+                                                        MAX_PART_ROWS,
+                                                        System::nanoTime))));
     }
 
     /// Waits for the running jobs. The store closes the snapshots of the others.
     @Override
     public void close() {
         pool.getQueue().clear();
+        diskPool.getQueue().clear();
         pool.close();
+        diskPool.close();
     }
 }

@@ -62,7 +62,22 @@ public interface KvStore {
         void close();
     }
 
+    /// Thrown by a cursor of [#inMemory] that would have to wait for the disk.
+    final class NotInMemory extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        public NotInMemory() {
+            super(null, null, false, false);
+        }
+    }
+
     View latest();
+
+    /// Like [#latest], but its cursors may throw [NotInMemory]. After an ordinary read of the same
+    /// keys, on any thread, they are unlikely to. Empty if no read waits.
+    default Optional<View> inMemory() {
+        return Optional.empty();
+    }
 
     Snapshot snapshot();
 

@@ -11,6 +11,11 @@ public interface Readers {
         /// The most rows that it wants to examine. Short jobs may overtake long ones.
         int maxExamined();
 
+        /// Such jobs need no processor, so many more of them should run at once.
+        default boolean waitsForDisk() {
+            return false;
+        }
+
         /// Call it once. It examines at most `maxRows`, and limits its time by the clock `nanos`.
         Result run(RowProgramRunner programs, int maxRows, LongSupplier nanos);
     }

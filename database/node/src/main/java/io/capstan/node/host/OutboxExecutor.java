@@ -126,7 +126,7 @@ final class OutboxExecutor {
             for (ActorOutbox.InstallChunk install : out.installs)
                 snapshots.install(replica, install.chunk());
             if (!tracer.isIdle()) tracer.entriesCommitted(replica);
-            replica.queueSteps();
+            replica.queueSteps(store);
             if (!out.stableMutations.equals(VectorClock.EMPTY))
                 replica.markStable(out.stableMutations, store.nextBatch());
             if (!out.forgottenKeys.equals(VectorClock.EMPTY))

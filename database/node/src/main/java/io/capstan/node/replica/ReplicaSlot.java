@@ -124,6 +124,7 @@ public final class ReplicaSlot<M extends Message> {
     private @Nullable Participant participant;
     private @Nullable DelayedAnswers delayedAnswers;
     private @Nullable ShardChangeGate gate;
+    private @Nullable ColdRows coldRows;
 
     ReplicaSlot(
             ActorSlot<M> actor,
@@ -147,10 +148,19 @@ public final class ReplicaSlot<M extends Message> {
         participant = its;
         delayedAnswers = new DelayedAnswers(this, context);
         gate = new ShardChangeGate(this, context);
+        coldRows = new ColdRows(context);
     }
 
     /// A new request waits here.
     public void requested(Request request) {
+        if (!coldRows().delays(request, this::admit)) admit(request);
+    }
+
+    private ColdRows coldRows() {
+        return Objects.requireNonNull(coldRows);
+    }
+
+    private void admit(Request request) {
         if (participant().holdsBack(request)) return;
         if (!Objects.requireNonNull(gate).takes(request)) participant().requested(request);
     }
@@ -205,7 +215,7 @@ public final class ReplicaSlot<M extends Message> {
 
     /// Whether there are entries to apply now.
     boolean hasSteps() {
-        return !replacingState && !steps.isEmpty();
+        return !replacingState && !steps.isEmpty() && !coldRows().delays(steps.element());
     }
 
     /// Whether nothing on this node waits for the replica's next entries, as at most followers.
@@ -215,6 +225,11 @@ public final class ReplicaSlot<M extends Message> {
                 && !shard().equals(ShardId.SYSTEM);
     }
 
+    /// A fetch that ends later must not let it apply anything.
+    void forgetSteps() {
+        steps.clear();
+    }
+
     /// Stops applying entries until the state is replaced by a snapshot that is already in the
     /// store.
     void pauseSteps() {
@@ -222,8 +237,10 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     /// Queues the entries that the replica handed over in this turn.
-    public void queueSteps() {
+    public void queueSteps(StoreWriter writer) {
+        if (actor.out.steps.isEmpty()) return;
         steps.addAll(actor.out.steps);
+        coldRows().prepareFor(actor.out.steps, () -> writer.enqueue(this));
     }
 
     /// Every member holds these mutations: their written keys are forgotten, and deletions among
@@ -300,6 +317,7 @@ public final class ReplicaSlot<M extends Message> {
         boolean waits =
                 store.splitsAndMerges().mustWriteBefore(changesShard)
                         || (changesShard && replacingState)
+                        || (!steps.isEmpty() && coldRows().delays(steps.element()))
                         || store.mustWriteBefore(
                                 steps.peek() instanceof Step.Apply next ? next.command() : null);
         return waits ? null : steps.poll();

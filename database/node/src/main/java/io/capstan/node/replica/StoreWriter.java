@@ -74,6 +74,7 @@ public final class StoreWriter {
     }
 
     public void forget(ReplicaSlot<?> slot) {
+        slot.forgetSteps();
         backlog.remove(slot);
     }
 

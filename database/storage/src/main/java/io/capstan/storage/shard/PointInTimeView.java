@@ -133,6 +133,11 @@ final class PointInTimeView implements RowView {
         return newest;
     }
 
+    /// For a row that is not cached, and is about to be read.
+    void cache(Bytes routingKey) {
+        cache.addAhead(routingKey, lookUp(routingKey, HybridTime.MAX));
+    }
+
     /// The stored version of that time, also if it has expired.
     Optional<Row> lookUp(Bytes routingKey, HybridTime time) {
         Bytes from = StoreKeys.version(span.section(), routingKey, time);

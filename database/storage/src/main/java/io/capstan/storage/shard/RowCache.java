@@ -28,6 +28,7 @@ public final class RowCache {
     private long states;
     private long hits;
     private long misses;
+    private long addedAhead;
 
     /// `maxBytes`: the size limit; 0 disables the cache.
     public RowCache(long maxBytes) {
@@ -91,7 +92,11 @@ public final class RowCache {
                 misses++;
                 return null;
             }
-            hits++;
+            if (addedAhead == 0) hits++;
+            else {
+                addedAhead--;
+                misses++;
+            }
             Optional<Row> row = rows.read(slot);
             if (rows.isOld(slot) && bytes() > maxBytes / 4 * 3) {
                 rows.remove(slot);
@@ -105,6 +110,16 @@ public final class RowCache {
             if (maxBytes == 0) return;
             wasFilled = true;
             put(rows.slotOf(state, routingKey), routingKey, newest);
+        }
+
+        /// The read that follows counts as a miss.
+        void addAhead(Bytes routingKey, Optional<Row> newest) {
+            add(routingKey, newest);
+            if (contains(routingKey)) addedAhead++;
+        }
+
+        boolean contains(Bytes routingKey) {
+            return rows.slotOf(state, routingKey) >= 0;
         }
 
         /// Removes a row from the cache.

@@ -18,9 +18,11 @@ import io.capstan.kernel.log.FetchRequest;
 import io.capstan.kernel.log.FetchResult;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.protocol.RowView;
 import io.capstan.kernel.protocol.RowWrites;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -228,6 +230,27 @@ public final class ShardRows {
                 ? PartReader.cached(snapshot, changes.scanned(), span, partitioning, part, asOf)
                 : new PartReader(
                         snapshot, versionsIn(snapshot), null, span, partitioning, part, asOf);
+    }
+
+    /// Caches those of the rows that the store has in memory. Returns the job that fetches the
+    /// others, which must be run.
+    public Optional<Readers.Job> fetch(List<Bytes> keys) {
+        KvStore.View inMemory = store.inMemory().orElse(null);
+        if (inMemory == null || mergesConcurrentWrites || !stagedCommits.isEmpty())
+            return Optional.empty();
+        List<Bytes> onDisk = new ArrayList<>(0);
+        for (Bytes key : keys) {
+            Bytes routingKey = partitioning.routingKey(key);
+            if (changes.isCached(routingKey) || !span.range().contains(routingKey)) continue;
+            try {
+                changes.viewOver(versionsIn(inMemory), HybridTime.MAX).cache(routingKey);
+            } catch (KvStore.NotInMemory _) {
+                onDisk.add(routingKey);
+            }
+        }
+        return onDisk.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new RowFetch(store.snapshot(), span.section(), onDisk));
     }
 
     /// The newest rows of a range table, for a program that runs on the host's loop at this time.

@@ -64,6 +64,10 @@ final class UnflushedVersions {
         deletedRanges = new DeletedRanges();
     }
 
+    boolean isCached(Bytes routingKey) {
+        return cache.contains(routingKey);
+    }
+
     ScanCache.Partition scanned() {
         return scanned;
     }

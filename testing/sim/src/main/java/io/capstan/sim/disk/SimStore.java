@@ -55,6 +55,25 @@ public final class SimStore implements KvStore {
         return latest;
     }
 
+    /// After a crash the caches are cold.
+    @Override
+    public Optional<View> inMemory() {
+        return generation == 0 ? Optional.empty() : Optional.of(new PartlyCached(latest, random));
+    }
+
+    private record PartlyCached(View all, Randomness random) implements View {
+        @Override
+        public Optional<Bytes> get(Bytes key) {
+            return all.get(key);
+        }
+
+        @Override
+        public Cursor scan(Bytes from, Bytes until) {
+            if (random.below(4) == 0) throw new NotInMemory();
+            return all.scan(from, until);
+        }
+    }
+
     @Override
     public Snapshot snapshot() {
         return new StoreSnapshot(rows.openView());

@@ -5,6 +5,7 @@ import io.capstan.kernel.port.Disk;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
 import java.util.List;
+import java.util.Optional;
 
 /// The disk as the host sees it. Every call with an effect is a point at which the node can be
 /// paused or crash.
@@ -82,6 +83,11 @@ final class InterceptedDisk implements Disk {
         @Override
         public View latest() {
             return store.latest();
+        }
+
+        @Override
+        public Optional<View> inMemory() {
+            return store.inMemory();
         }
 
         @Override

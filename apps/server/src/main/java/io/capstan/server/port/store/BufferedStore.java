@@ -34,7 +34,8 @@ public final class BufferedStore implements KvStore {
 
     private final KvStore below;
     private final BufferQueue queue;
-    private final View latest = new LatestView();
+    private final View latest;
+    private final Optional<View> inMemory;
     private WriteBuffer buffer = new WriteBuffer();
     private long bufferLimit = drawLimit();
 
@@ -42,6 +43,8 @@ public final class BufferedStore implements KvStore {
     public BufferedStore(KvStore below, Executor writer) {
         this.below = below;
         queue = new BufferQueue(below, writer);
+        latest = new LatestView(below.latest());
+        inMemory = below.inMemory().map(LatestView::new);
     }
 
     /// Replicas get the same changes. With equal limits they would all be busy at the same moment.
@@ -101,6 +104,11 @@ public final class BufferedStore implements KvStore {
     @Override
     public View latest() {
         return latest;
+    }
+
+    @Override
+    public Optional<View> inMemory() {
+        return inMemory;
     }
 
     @Override
@@ -185,8 +193,14 @@ public final class BufferedStore implements KvStore {
     }
 
     private final class LatestView implements View {
+        private final View stored;
+
+        LatestView(View stored) {
+            this.stored = stored;
+        }
+
         private View now() {
-            return overlay(buffer, queue.newestFirst(), below.latest(), () -> {});
+            return overlay(buffer, queue.newestFirst(), stored, () -> {});
         }
 
         @Override

@@ -35,7 +35,7 @@ final class IteratorPool {
 
     /// Returns an iterator; `seen`: the value of [#version] when it was acquired.
     synchronized void release(NativeIterator used, long seen) {
-        if (seen == version && idle.size() < MAX_IDLE) idle.push(used);
+        if (seen == version && !used.hasFailed && idle.size() < MAX_IDLE) idle.push(used);
         else used.close();
     }
 

@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 
 import io.capstan.core.Bytes;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.server.port.PortFailure;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -18,6 +19,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Status;
 
 /// An iterator of RocksDB that steps and reads through the library's C interface. Through JNI, the
 /// four calls for a row cost as much as RocksDB's own work. Used by one thread at a time.
@@ -50,6 +52,9 @@ final class NativeIterator implements AutoCloseable {
 
     /// The C interface's iterator, which is a pointer to RocksDB's, and room for a length.
     private final MemorySegment cell = Arena.ofAuto().allocate(JAVA_LONG, 2);
+
+    /// It is not used again then, because it may have kept a half-done search.
+    boolean hasFailed;
 
     NativeIterator(RocksIterator rows) {
         this.rows = rows;
@@ -87,6 +92,9 @@ final class NativeIterator implements AutoCloseable {
             rows.status();
             return false;
         } catch (RocksDBException e) {
+            hasFailed = true;
+            if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete)
+                throw new KvStore.NotInMemory();
             throw new PortFailure("the store cannot be scanned: " + e.getMessage(), e);
         } catch (Throwable e) {
             throw unchecked(e);

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.Range;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
@@ -73,6 +75,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
     private final DeletedRangeCompactor compactor;
     private final CompactionBacklog backlog;
     private final RocksView latest;
+    private final RocksView inMemory;
     private final Set<Resource> open = ConcurrentHashMap.newKeySet();
 
     private final ExecutorService flusher =
@@ -108,7 +111,8 @@ public final class RocksStore implements KvStore, AutoCloseable {
         }
         compactor = new DeletedRangeCompactor(db);
         backlog = new CompactionBacklog(db);
-        latest = new RocksView(db, null, options.knowsStems(), open);
+        inMemory = new RocksView(db, null, options.knowsStems(), ReadTier.BLOCK_CACHE_TIER, open);
+        latest = new RocksView(db, null, options.knowsStems(), ReadTier.READ_ALL_TIER, open);
     }
 
     @Override
@@ -117,8 +121,14 @@ public final class RocksStore implements KvStore, AutoCloseable {
     }
 
     @Override
+    public Optional<View> inMemory() {
+        return Optional.of(inMemory);
+    }
+
+    @Override
     public Snapshot snapshot() {
-        return new RocksView(db, db.getSnapshot(), options.knowsStems(), open);
+        return new RocksView(
+                db, db.getSnapshot(), options.knowsStems(), ReadTier.READ_ALL_TIER, open);
     }
 
     @Override
@@ -143,6 +153,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
         compactor.written(batch);
         writtenBytes.addAndGet(batch.bytes());
         latest.iterators().invalidate();
+        inMemory.iterators().invalidate();
         return WriteResult.DONE;
     }
 
@@ -181,6 +192,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
     /// The host is idle: releases the iterators that its reads share.
     public void releaseIterators() {
         latest.iterators().closeIdle();
+        inMemory.iterators().closeIdle();
     }
 
     /// Returns once the space of all ranges deleted so far is free. For tests.

@@ -8,6 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
@@ -21,21 +22,28 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
     private final RocksDB db;
     private final @Nullable Snapshot snapshot;
     private final boolean knowsStems;
+    private final ReadTier tier;
     private final Set<RocksStore.Resource> open;
     private final ReadOptions pointReads;
     private final IteratorPool iterators;
 
-    /// `knowsStems`: whether the database has a [StemExtractor].
+    /// `knowsStems`: whether the database has a [StemExtractor]. `tier`: where cursors may read.
     RocksView(
             RocksDB db,
             @Nullable Snapshot snapshot,
             boolean knowsStems,
+            ReadTier tier,
             Set<RocksStore.Resource> open) {
         this.db = db;
         this.snapshot = snapshot;
         this.knowsStems = knowsStems;
         this.open = open;
-        pointReads = new ReadOptions().setSnapshot(snapshot).setPrefixSameAsStart(true);
+        this.tier = tier;
+        pointReads =
+                new ReadOptions()
+                        .setSnapshot(snapshot)
+                        .setPrefixSameAsStart(true)
+                        .setReadTier(tier);
         iterators = new IteratorPool(db, pointReads);
         open.add(this);
     }
@@ -75,7 +83,8 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
     private KvStore.Cursor cursor(Bytes from, Bytes until, boolean backward) {
         // RocksDB keeps statistics for each thread, and counts every comparison of keys in them.
         db.setPerfLevel(PerfLevel.DISABLE);
-        ReadOptions reads = new ReadOptions().setSnapshot(snapshot).setTotalOrderSeek(true);
+        ReadOptions reads =
+                new ReadOptions().setSnapshot(snapshot).setTotalOrderSeek(true).setReadTier(tier);
         Slice first = backward ? new Slice(from.toArray()) : null;
         Slice end = until.isEmpty() ? null : new Slice(until.toArray());
         if (first != null) reads.setIterateLowerBound(first);

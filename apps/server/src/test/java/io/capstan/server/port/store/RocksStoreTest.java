@@ -49,6 +49,44 @@ class RocksStoreTest {
     }
 
     @Test
+    void aVersionOnDiskIsNeverTakenForAbsentOrReplacedByAnOlderOne() {
+        for (long time = 1; time <= 3; time++)
+            try (RocksStore store = new RocksStore(folder, gathered)) {
+                KvBatch batch = new KvBatch();
+                for (long row = 0; row < 3_000; row += time)
+                    batch.put(version(row, time), Bytes.wrap(new byte[200]));
+                store.write(batch);
+            }
+        int onDisk = 0;
+        try (RocksStore store = new RocksStore(folder, gathered)) {
+            KvStore.View inMemory = store.inMemory().orElseThrow();
+            for (long i = 0; i < 3_000; i++) {
+                long row = i * 7 % 3_000;
+                Bytes newest = version(row, row % 3 == 0 ? 3 : 2 - row % 2);
+                try {
+                    assertThat(newestOf(row, inMemory)).isEqualTo(newest);
+                } catch (KvStore.NotInMemory _) {
+                    onDisk++;
+                    assertThat(newestOf(row, store.latest()))
+                            .isEqualTo(newestOf(row, inMemory))
+                            .isEqualTo(newest);
+                }
+            }
+        }
+        assertThat(onDisk).isBetween(50, 1_000);
+    }
+
+    private static Bytes version(long row, long time) {
+        return Bytes.ofLong(row).concat(Bytes.ofLong(~time));
+    }
+
+    private static Bytes newestOf(long row, KvStore.View view) {
+        try (KvStore.Cursor versions = view.scanVersions(version(row, 9), Bytes.ofLong(row + 1))) {
+            return versions.next() ? versions.key() : Bytes.EMPTY;
+        }
+    }
+
+    @Test
     void snapshotsAndCursorsDoNotChange() {
         try (RocksStore store = new RocksStore(folder, gathered)) {
             put(store, "a", "1");

@@ -18,6 +18,7 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Statistics;
@@ -51,7 +52,13 @@ class StemExtractorTest {
                 RocksDB db =
                         RocksDB.open(
                                 options.forOpening().setStatistics(counts), folder.toString());
-                RocksView view = new RocksView(db, null, true, ConcurrentHashMap.newKeySet())) {
+                RocksView view =
+                        new RocksView(
+                                db,
+                                null,
+                                true,
+                                ReadTier.READ_ALL_TIER,
+                                ConcurrentHashMap.newKeySet())) {
             writeFile(db, 0);
             assertFindsAllVersions(view);
             assertThat(counts.getTickerCount(TickerType.NON_LAST_LEVEL_SEEK_FILTERED))
@@ -67,7 +74,12 @@ class StemExtractorTest {
                 earlier.setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(filter));
                 try (RocksDB db = RocksDB.open(earlier, folder.toString());
                         RocksView view =
-                                new RocksView(db, null, false, ConcurrentHashMap.newKeySet())) {
+                                new RocksView(
+                                        db,
+                                        null,
+                                        false,
+                                        ReadTier.READ_ALL_TIER,
+                                        ConcurrentHashMap.newKeySet())) {
                     writeFile(db, round);
                     assertFindsAllVersions(view);
                     model.keySet().forEach(key -> assertThat(view.get(key)).isPresent());
