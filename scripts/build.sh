@@ -85,7 +85,7 @@ maven() {
 
 # What a build is made of. A folder's own time tells of files that were removed.
 newer_source() {
-    find "$root"/pom.xml "$root"/*/*/pom.xml "$root"/*/*/src/main -newer "$1" -print -quit 2>/dev/null
+    find "$root"/pom.xml "$root"/*/*/pom.xml "$root"/*/*/src/main -path "$root/examples/*" -prune -o -newer "$1" -print -quit 2>/dev/null
 }
 
 # Prints the folder of the newest build, if it is there and whole.
