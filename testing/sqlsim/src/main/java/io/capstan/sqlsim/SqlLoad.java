@@ -19,6 +19,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.Bank;
+import io.capstan.sqlsim.program.Carts;
 import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.sqlsim.program.EventLog;
 import io.capstan.sqlsim.program.FreshCounters;
@@ -42,6 +43,7 @@ import io.capstan.sqlsim.program.SqlAudit;
 import io.capstan.sqlsim.program.SqlRun;
 import io.capstan.sqlsim.program.Tenants;
 import io.capstan.sqlsim.program.TravellingUsers;
+import io.capstan.sqlsim.program.Votes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +70,9 @@ final class SqlLoad implements ClientLoad {
     private static final double RUNS_WITH_POLICIES = 0.3;
     private static final double SESSION_STALL_CHANCE = 0.002;
 
+    /// Enough for the replay of every batch, and for anti-entropy.
+    private static final long HEALING_MILLIS = 20_000;
+
     /// How often an application tries a transaction that fails.
     private static final int MAX_ATTEMPTS = 4;
 
@@ -93,6 +98,7 @@ final class SqlLoad implements ClientLoad {
     private final boolean changesPolicies;
     private final boolean needsNewestVersion;
     private final boolean checksFreshness;
+    private final boolean hasAvailableTables;
     private final int planned;
     private int tables;
     private int started;
@@ -116,8 +122,10 @@ final class SqlLoad implements ClientLoad {
 
         changesPolicies = random.chance(RUNS_WITH_POLICIES) && !checksFreshness;
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
+        hasAvailableTables = chosen == SqlPlan.Programs.AVAILABLE;
         needsNewestVersion =
                 hasDirectories
+                        || hasAvailableTables
                         || checksFreshness
                         || chosen == SqlPlan.Programs.LEVELS
                         || chosen == SqlPlan.Programs.OBJECTS;
@@ -130,6 +138,7 @@ final class SqlLoad implements ClientLoad {
                         case USUAL -> List.of();
                         case SESSIONS -> SessionPrograms.all();
                         case CONVERSIONS -> List.of(new ConvertedTables());
+                        case AVAILABLE -> List.of(new Votes(run), new Carts(run));
                         case LOCKS -> List.of(new KeptLocks());
                         case FRESH ->
                                 List.of(
@@ -193,7 +202,8 @@ final class SqlLoad implements ClientLoad {
                 attempt -> {
                     // A new cluster raises its version only after a while.
                     if (needsNewestVersion) attempt.allow(SqlState.FEATURE_NOT_SUPPORTED);
-                    attempt.begin();
+                    attempt.execute(
+                            hasAvailableTables ? "BEGIN ISOLATION LEVEL READ COMMITTED" : "BEGIN");
                     attempt.execute("DROP SCHEMA public CASCADE");
                     attempt.execute("CREATE SCHEMA public");
                     statements.forEach(attempt::execute);
@@ -274,6 +284,8 @@ final class SqlLoad implements ClientLoad {
     }
 
     private Program nextProgram() {
+        if (hasAvailableTables && random.chance(BURSTS_ON_COUNTERS))
+            return random.pick(programs.subList(1, 3));
         if (convertsTables()) return programs.get(1);
         if (checksFreshness && tenants.isEmpty() && random.chance(BURSTS_ON_COUNTERS))
             return programs.getLast();
@@ -291,7 +303,7 @@ final class SqlLoad implements ClientLoad {
     @Override
     public void rereadHotKeys() {
         Program program = anyProgram();
-        boolean isLinearizable = random.chance(0.3);
+        boolean isLinearizable = random.chance(0.3) && !hasAvailableTables;
         startSession(
                 true,
                 attempt -> {
@@ -410,6 +422,7 @@ final class SqlLoad implements ClientLoad {
                         for (String sql : program.lastStatements())
                             while (!commits(process, DATABASE, attempt -> attempt.execute(sql)))
                                 process.sleep(10);
+                    if (hasAvailableTables && !auditHealed(process)) return false;
                     for (String database : List.of(DATABASE, Restores.DATABASE))
                         while (!commits(
                                 process, database, attempt -> attempt.execute("VACUUM ANALYZE")))
@@ -418,7 +431,7 @@ final class SqlLoad implements ClientLoad {
                                     process,
                                     DATABASE,
                                     attempt -> {
-                                        var audit = new SqlAudit(attempt, true);
+                                        var audit = new SqlAudit(attempt, !hasAvailableTables);
                                         audit.checkDatabase();
                                         audit.checkStatistics();
                                         programs.forEach(program -> program.audit(audit));
@@ -431,6 +444,17 @@ final class SqlLoad implements ClientLoad {
                 () -> {
                     close();
                     done.run();
+                });
+    }
+
+    private boolean auditHealed(SqlProcess process) {
+        process.sleep(HEALING_MILLIS);
+        return commits(
+                process,
+                DATABASE,
+                attempt -> {
+                    var audit = new SqlAudit(attempt, false);
+                    programs.forEach(program -> program.auditHealed(audit));
                 });
     }
 

@@ -34,6 +34,7 @@ import io.capstan.sqlsim.program.SqlMark;
 import io.capstan.sqlsim.program.SqlRun;
 import io.capstan.sqlsim.program.Tenants;
 import io.capstan.sqlsim.program.TravellingUsers;
+import io.capstan.sqlsim.program.Votes;
 import io.capstan.sqlsim.saga.SagaWorkload;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,14 +58,15 @@ public record SqlPlan(
         boolean hasOperator,
         Programs programs)
         implements ExternalWorkload {
-    /// The usual programs, the [SessionPrograms], [KeptLocks], [ConvertedTables], [FreshCounters]
-    /// or the [ObjectPrograms].
+    /// The usual programs, the [SessionPrograms], [KeptLocks], [Votes], [ConvertedTables],
+    /// [FreshCounters] or the [ObjectPrograms].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
         LOCKS("sql-locks"),
         CONVERSIONS("sql-conversions"),
         FRESH("sql-fresh"),
+        AVAILABLE("sql-available"),
         LEVELS("sql-levels"),
         OBJECTS("sql-objects");
 
@@ -149,6 +151,7 @@ public record SqlPlan(
                                     case USUAL -> SqlMark.values();
                                     case SESSIONS -> SessionPrograms.Mark.values();
                                     case CONVERSIONS -> ConvertedTables.Mark.values();
+                                    case AVAILABLE -> Votes.Mark.values();
                                     case LOCKS -> KeptLocks.Mark.values();
                                     case FRESH -> FreshCounters.Mark.values();
                                     case LEVELS ->

@@ -97,6 +97,7 @@ final class SimOptions {
                             + " 'sql-locks' for locks while leaders move;"
                             + " 'sql-conversions' for tables that change their policies;"
                             + " 'sql-levels' for levels, tokens and regions;"
+                            + " 'sql-available' for quorum and multi-primary tables;"
                             + " 'sql-fresh' for reads just after other nodes' commits;"
                             + " 'sql-objects' for triggers, partitions and other objects;"
                             + " 'programs' for shard programs; 'dynamodb', 'cql' and 'etcd' for gateways;"

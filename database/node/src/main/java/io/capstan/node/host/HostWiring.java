@@ -15,6 +15,7 @@ import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.node.keys.NodeKeys;
 import io.capstan.node.message.IncomingFrames;
+import io.capstan.node.replica.AbsentBatches;
 import io.capstan.node.replica.ReplicaPolicies;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.version.ClusterVersionTracker;
@@ -59,6 +60,8 @@ final class HostWiring {
         base = new BaseWiring(options, initialCluster, ports, observer, program, startOptions);
         storage = new StorageWiring(base, this::publishKeys);
         dispatch = new ActorWiring(base, storage);
+        storage.versionGc.keepDeletionsFor(
+                new AbsentBatches(base.self, base.catalog, dispatch.actors.liveness::aliveFor));
         peers = new PeerProcesses(ports.disk(), base.catalog, options.liveness().suspectAfter());
         SystemGroupLookup lookup =
                 new SystemGroupLookup(

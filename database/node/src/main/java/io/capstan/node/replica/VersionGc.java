@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Removes old versions of rows, and tombstones, once they are older than the table's policy keeps
@@ -76,12 +77,18 @@ public final class VersionGc implements HostPart {
     private final ClusterVersion version;
     private final Map<ReplicaSlot<?>, ShardRun> runs = new LinkedHashMap<>();
     private final Map<ReplicaSlot<?>, HybridTime> nextExpiries = new LinkedHashMap<>();
+    private Predicate<TableId> keepsDeletions = _ -> false;
     private long nextRunNanos = Long.MAX_VALUE;
 
     public VersionGc(StoreWriter store, Catalog catalog, ClusterVersion version) {
         this.version = version;
         this.store = store;
         this.catalog = catalog;
+    }
+
+    /// The failure detector, which it asks, is created later than this object.
+    public void keepDeletionsFor(AbsentBatches batches) {
+        keepsDeletions = batches::mayConcern;
     }
 
     /// The replica's state has changed.
@@ -204,6 +211,10 @@ public final class VersionGc implements HostPart {
         // The feed of a copy needs the deletions, however long the copy takes.
         if (slot.store.mergesConcurrentWrites()
                 && catalog.copies().needDeletionsOf(slot.store.descriptor().table())) {
+            run.wasHeldBack = true;
+            return true;
+        }
+        if (keepsDeletions.test(slot.store.descriptor().table())) {
             run.wasHeldBack = true;
             return true;
         }

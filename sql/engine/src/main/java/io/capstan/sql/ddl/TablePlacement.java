@@ -34,14 +34,14 @@ record TablePlacement(SchemaEdit edit) {
         accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
         TableOptions.StoredPolicy stored = options.stored(edit);
         if (!stored.keyspace(newName(oid, false)).hasCells()
-                && written.stream().map(Option::name).anyMatch(MergedColumns::isOption))
+                && written.stream().map(Option::name).anyMatch(MergedColumns::isOption)) {
+            edit.database().store().require(Feature.SQL_CELLS, "a counter or set");
             throw new SqlException(
                             SqlState.INVALID_PARAMETER_VALUE,
                             "counters and sets need a table whose rows merge by column")
                     .withHint(
-                            "Use replication='multi_primary' or 'quorum', without ttl, sloppy, conditional or consistency='linearizable'. It needs cluster version "
-                                    + Feature.SQL_CELLS.since()
-                                    + ".");
+                            "Use replication='multi_primary' or 'quorum', without ttl, sloppy, conditional or consistency='linearizable'.");
+        }
         // DirectoryTables replaces this storage once the columns are known.
         if (DirectoryOptions.namesDirectory(options.ofPolicy()))
             return new TableStorage(mainKeyspace(), edit.newId(), texts);

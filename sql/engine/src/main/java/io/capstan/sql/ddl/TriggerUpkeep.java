@@ -36,6 +36,7 @@ record TriggerUpkeep(SchemaEdit edit, SqlCatalog before) {
             if (trigger.origin() == 0) passOn(trigger);
         for (TableDefinition table : edit.catalog().tables()) {
             if (!table.storage().isTemporary()
+                    && !table.hasCells()
                     && !TriggerDefinition.of(before, table.oid())
                             .equals(TriggerDefinition.of(edit.catalog(), table.oid())))
                 edit.change().excludeWriters(table);

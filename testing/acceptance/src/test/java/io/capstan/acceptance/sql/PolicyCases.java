@@ -68,8 +68,8 @@ abstract class PolicyCases {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"conflict = 'lww'", "conflict = 'lww', conditional = 'on'"})
-    void aQuorumTableTakesSingleRowsButNoTransaction(String options) throws SQLException {
+    @ValueSource(strings = {"conflict = 'lww', ttl = '1h'", "conflict = 'lww', conditional = 'on'"})
+    void aTableOfWholeRowsTakesOneInATransaction(String options) throws SQLException {
         run(connection, "drop table if exists cart");
         run(
                 connection,

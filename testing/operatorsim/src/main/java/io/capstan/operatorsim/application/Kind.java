@@ -94,6 +94,17 @@ public record Kind(
                     sql(
                             "sql-quorum",
                             "WITH (replication = 'quorum', conflict = 'lww', shards = 2)"),
+                    new Kind(
+                            "sql-multi-primary",
+                            "raft",
+                            "",
+                            "sql",
+                            Promise.KEPT,
+                            (cluster, table) ->
+                                    new SqlTable(
+                                            cluster,
+                                            table,
+                                            "WITH (replication = 'multi_primary', shards = 2)")),
                     beside("cql", "cql", (cluster, table) -> new CqlTable(cluster, table, "")),
                     beside(
                             "cql",

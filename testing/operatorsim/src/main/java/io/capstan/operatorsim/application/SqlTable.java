@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A SQL table in a database of its own. With transactions it has an index, which `CHECK DATABASE`
-/// checks too.
+/// A SQL table in a database of its own. It has an index, which `CHECK DATABASE` checks too if the
+/// table has transactions.
 ///
 /// @param clause what follows the columns in `CREATE TABLE`
 record SqlTable(Cluster cluster, String name, String clause) implements Application {
     private static final String DATABASE = "shop";
     private static final String WORKLOAD_DATABASE = "capstan";
 
-    private boolean hasIndex() {
-        return !clause.contains("quorum");
+    private boolean hasTransactions() {
+        return !clause.contains("replication");
     }
 
     @Override
@@ -35,7 +35,13 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
                                 + " PARTITION OF # FOR VALUES WITH (MODULUS 2, REMAINDER "
                                 + part
                                 + ")");
-        if (hasIndex()) execute("CREATE INDEX IF NOT EXISTS #_v ON # (v)");
+        try {
+            execute("CREATE INDEX IF NOT EXISTS #_v ON # (v)");
+        } catch (RuntimeException failure) {
+            // A table of an earlier cluster version keeps whole rows.
+            if (!String.valueOf(failure.getMessage())
+                    .contains("index on a table without transactions")) throw failure;
+        }
     }
 
     @Override
@@ -75,9 +81,7 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
     public List<SortedMap<Integer, Long>> readIndexes() {
         List<List<String>> problems = execute("CHECK DATABASE");
         Failure.unless(problems.isEmpty(), problems::toString);
-        return hasIndex()
-                ? List.of(select(" WHERE v BETWEEN 0 AND 1000000 ORDER BY v"))
-                : List.of();
+        return List.of(select(" WHERE v BETWEEN 0 AND 1000000 ORDER BY v"));
     }
 
     private SortedMap<Integer, Long> select(String condition) {
@@ -116,7 +120,7 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
 
     @Override
     public void repairAfterRecovery() {
-        if (hasIndex()) execute("REINDEX DATABASE " + DATABASE);
+        execute("REINDEX DATABASE " + DATABASE);
     }
 
     @Override
@@ -139,7 +143,7 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
         return cluster.call(process -> {
             var connection = new SqlConnection(process, database, 0, false, _ -> {});
             try {
-                if (hasIndex()) connection.execute("SET capstan.consistency = linearizable");
+                if (hasTransactions()) connection.execute("SET capstan.consistency = linearizable");
                 List<List<String>> rows = List.of();
                 for (String statement : sql.split("; ", -1))
                     rows = connection.execute(statement).rows();

@@ -9,6 +9,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.node.Protocols;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.Endpoint;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
@@ -114,6 +115,12 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     public void end() {
         ended = true;
         runtime.end();
+    }
+
+    /// A node that crashes with it restarts after 0.3 s.
+    public void kill(boolean withNode) {
+        if (withNode) node.crash(FaultKind.CRASH, 0, 300_000_000);
+        end();
     }
 
     public CapstanClient client() {

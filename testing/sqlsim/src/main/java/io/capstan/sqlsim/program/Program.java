@@ -22,4 +22,7 @@ public interface Program {
 
     /// Reads its tables and checks its laws.
     void audit(SqlAudit audit);
+
+    /// Checks the laws that hold only after all batches are replayed and all replicas agree.
+    default void auditHealed(SqlAudit audit) {}
 }

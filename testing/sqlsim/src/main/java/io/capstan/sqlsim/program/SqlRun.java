@@ -11,6 +11,8 @@ import io.capstan.sim.transaction.IsolationCheck;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /// What the programs of one run share: its random numbers, its isolation level and its verdicts.
 public final class SqlRun {
@@ -90,6 +92,27 @@ public final class SqlRun {
 
     boolean mayFillDisks() {
         return run.config().faultKinds().contains(FaultKind.FULL_DISK);
+    }
+
+    boolean mayLoseDisks() {
+        return Stream.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.RESTORE)
+                .anyMatch(run.config().faultKinds()::contains);
+    }
+
+    /// Within a few round trips, ends the process if it `isBusy` still. Its node crashes too, if
+    /// the run has crashes.
+    void killSoon(SqlProcess process, BooleanSupplier isBusy, CoverageMark mark) {
+        run.world()
+                .scheduler()
+                .at(
+                        nowNanos() + random.below(1_000_000L << random.below(7)),
+                        () -> {
+                            if (!process.isAlive() || !isBusy.getAsBoolean()) return;
+                            mark(mark);
+                            process.kill(
+                                    run.config().faultKinds().contains(FaultKind.CRASH)
+                                            && !reshards);
+                        });
     }
 
     boolean isReadCommitted() {

@@ -117,9 +117,10 @@ public final class Database {
     /// A catalog that is new enough for tables without transactions. It seldom needs a request, and
     /// never a leader.
     public SqlCatalog recentCatalog() {
-        return new CatalogLeases(this).recentVersion() > cachedCatalog().version()
-                ? computeSeparately(this::readCatalog)
-                : cachedCatalog();
+        if (new CatalogLeases(this).recentVersion() <= cachedCatalog().version())
+            return cachedCatalog();
+        waitLimit.requireThread();
+        return computeSeparately(this::readCatalog);
     }
 
     /// Whether the catalog's leader was silent when the node last asked it.

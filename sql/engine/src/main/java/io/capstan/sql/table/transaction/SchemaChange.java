@@ -114,7 +114,9 @@ public final class SchemaChange {
                             "checking or rewriting the rows of non-transactional table \""
                                     + table.name()
                                     + "\"")
-                    .withDetail("Its writers cannot be paused, because it has no transactions.");
+                    .withDetail("Its writers cannot be paused, because it has no transactions.")
+                    .withHint(
+                            "Convert it with ALTER TABLE ... SET (replication = 'raft'), change it, and convert it back.");
         }
         int oid = table.oid();
         if (base.entry(oid).isEmpty() || fencedOids.contains(oid)) return;
