@@ -17,6 +17,17 @@ class MergedRowsTest extends AvailableCases {
     }
 
     @Test
+    void anAssignmentOfFewColumnsCountsAlthoughTheyHadTheirValues() {
+        create(
+                "a int, b int, c int",
+                "",
+                "create index on t (a)",
+                "insert into t values (1, 0, 0, 0)");
+        apart("update t set a = 1, b = 1", "update t set a = 0, b = coalesce(null, b)");
+        assertEverywhere("select * from t where a = 0", "1|0|1|0");
+    }
+
+    @Test
     void aDeletionWinsOverUpdatesAndANewRowBeginsAfresh() {
         create(
                 "a int not null, n int, s int[]",

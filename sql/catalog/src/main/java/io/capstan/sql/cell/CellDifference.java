@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariants
 /// 1. They supersede all that was read, whatever the clocks say.
-/// 2. A column that keeps its value gets no cell, unless a CHECK or a generated column ties it to
-///    one that changes.
+/// 2. A column that keeps its value gets no cell, unless its statement insists, or a CHECK or a
+///    generated column ties it to one that changes.
 /// 3. An increment has the timestamp of the row's marker. So a deletion also removes the increments
 ///    that it has not seen.
 final class CellDifference {
@@ -97,6 +97,7 @@ final class CellDifference {
             else if (merged.sets().contains(column.number())) changeSet(column, row.value(column));
             else changed.set(column.number());
         }
+        for (int column : edit.insisted()) if (!merged.contains(column)) changed.set(column);
         addTiedColumns(changed);
         for (TableColumn column : table.columns())
             if (changed.get(column.number())) assign(column, row.encoded(column));

@@ -180,7 +180,7 @@ public final class RowCells {
                 new CellDifference(
                                 this,
                                 merged,
-                                new RowEdit(key, Cells.NONE, row, row, List.of()),
+                                new RowEdit(key, Cells.NONE, row, row, List.of(), List.of()),
                                 timestamp,
                                 0)
                         .cells();

@@ -3,6 +3,7 @@ package io.capstan.sql.cell;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.cell.Cells;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a transaction has done to one row of an available table.
@@ -12,16 +13,28 @@ import org.jspecify.annotations.Nullable;
 /// @param row null if the row is deleted
 /// @param upserted the counters whose inserted values are increments, since a conflict would have
 ///   updated them
+/// @param insisted the columns that are written even if they keep their values
 public record RowEdit(
         Bytes key,
         Cells seen,
         @Nullable Bytes inserted,
         @Nullable Bytes row,
-        List<Integer> upserted) {
+        List<Integer> upserted,
+        List<Integer> insisted) {
     /// After a further write, by a statement whose ON CONFLICT updates these columns.
-    public RowEdit with(@Nullable Bytes next, List<Integer> onConflict) {
+    public RowEdit with(@Nullable Bytes next, List<Integer> onConflict, List<Integer> assigned) {
         return row == null
-                ? new RowEdit(key, seen, next, next, onConflict)
-                : new RowEdit(key, seen, inserted, next, upserted);
+                ? new RowEdit(key, seen, next, next, onConflict, List.of())
+                : new RowEdit(
+                        key,
+                        seen,
+                        inserted,
+                        next,
+                        upserted,
+                        insisted.isEmpty()
+                                ? assigned
+                                : Stream.concat(insisted.stream(), assigned.stream())
+                                        .distinct()
+                                        .toList());
     }
 }

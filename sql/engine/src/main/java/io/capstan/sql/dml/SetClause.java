@@ -1,14 +1,19 @@
 package io.capstan.sql.dml;
 
 import io.capstan.sql.binder.Assignments;
+import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Replay;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.table.write.RowChanges;
+import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.table.write.WriteContext;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +23,10 @@ final class SetClause {
     private final Assignments assignments;
     private final Destination destination;
 
+    /// The numbers of the columns that an available table writes even if they seem to have their
+    /// values.
+    private final List<Integer> insisted;
+
     SetClause(Destination destination, RowScope scope, List<Dml.Assignment> written) {
         this.destination = destination;
         Relation base = destination.relation().base();
@@ -26,6 +35,11 @@ final class SetClause {
                         ? written
                         : written.stream().map(clause -> inBase(clause, destination)).toList();
         this.assignments = scope.assignments(base, clauses);
+        WritableTable table = destination.table();
+        insisted =
+                table != null && table.definition().hasCells()
+                        ? insistedIn(table.definition())
+                        : List.of();
         for (Dml.Assignment clause : clauses) {
             if (clause.value() instanceof Expr.Default) continue;
             for (int position :
@@ -36,6 +50,34 @@ final class SetClause {
                             "column \"%s\" can only be updated to DEFAULT", column);
             }
         }
+    }
+
+    /// The row that is read may be stale, so an assignment counts. But an ORM sends all columns
+    /// that it maps, and means only those that differ.
+    private List<Integer> insistedIn(TableDefinition table) {
+        List<Integer> key = table.primaryKey().orElseThrow().columns();
+        List<Integer> assignable =
+                table.columns().stream()
+                        .filter(column ->
+                                !key.contains(column.number())
+                                        && !TargetColumns.isGeneratedAlways(column))
+                        .map(TableColumn::number)
+                        .toList();
+        List<Integer> numbers = new ArrayList<>();
+        int assigned = 0;
+        for (int i = 0; i < columns().size(); i++) {
+            int number = table.columns().get(columns().get(i)).number();
+            if (!assignable.contains(number)) continue;
+            assigned++;
+            if (!new RowExpression(assignments.values().get(i), assignments.slots())
+                    .columns()
+                    .contains(columns().get(i))) numbers.add(number);
+        }
+        boolean sendsWholeRow =
+                assigned == 2
+                        ? assignable.size() == 2
+                        : assigned > 2 && 2 * assigned > assignable.size();
+        return sendsWholeRow ? List.of() : numbers;
     }
 
     private static Dml.Assignment inBase(Dml.Assignment clause, Destination destination) {
@@ -54,6 +96,12 @@ final class SetClause {
         @Nullable Object[] row = Arrays.copyOf(input, destination.width());
         for (int i = 0; i < values.length; i++) row[assignments.columns().get(i)] = values[i];
         destination.complete(row, changes, execution);
+        WritableTable table = destination.table();
+        if (table != null && !insisted.isEmpty())
+            ((WriteContext) execution.context())
+                    .transaction()
+                    .availableWrites()
+                    .insistOn(table.definition(), table.stored().keyOf(input), insisted);
         return row;
     }
 

@@ -15,6 +15,7 @@ import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.SqlType;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,8 +25,7 @@ import org.junit.jupiter.api.Test;
 /// The stored form of an available table.
 class RowCellsTest {
     private static final Path GOLDEN =
-            Path.of(
-                    "../../sql/engine/src/test/resources/io/capstan/sql/table/available-table.capstan");
+            Path.of("../../sql/engine/src/test/resources/io/capstan/sql/table/cells-14.txt");
 
     private static IndexDefinition index(
             int oid, IndexDefinition.Kind kind, int storageId, int column) {

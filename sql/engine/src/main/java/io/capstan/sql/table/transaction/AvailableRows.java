@@ -46,6 +46,7 @@ final class AvailableRows implements RowStore {
     private final Map<Bytes, RowEdit> locked = new LinkedHashMap<>();
     private final LinkedHashMap<Bytes, RowEdit> recent = new LinkedHashMap<>();
     private long recentBytes;
+    final Map<Bytes, List<Integer>> insisted = new LinkedHashMap<>();
     long lockedBytes;
     List<Integer> updatedOnConflict = List.of();
 
@@ -99,7 +100,7 @@ final class AvailableRows implements RowStore {
     }
 
     private RowEdit remember(Bytes key, Cells cells) {
-        var row = new RowEdit(key, cells, null, format.row(cells), List.of());
+        var row = new RowEdit(key, cells, null, format.row(cells), List.of(), List.of());
         RowEdit earlier = recent.putLast(key, row);
         recentBytes += HeldRows.sizeOf(row) - (earlier == null ? 0 : HeldRows.sizeOf(earlier));
         while (recentBytes > MAX_RECENT_BYTES && recent.size() > MAX_ENTRIES)
@@ -210,7 +211,14 @@ final class AvailableRows implements RowStore {
     public void write(Map<Bytes, @Nullable Bytes> values) {
         writes.requireWritable(table);
         for (RowEdit row : find(List.copyOf(values.keySet()))) {
-            writes.held().put(format, row.with(values.get(row.key()), updatedOnConflict));
+            writes.held()
+                    .put(
+                            format,
+                            row.with(
+                                    values.get(row.key()),
+                                    updatedOnConflict,
+                                    Objects.requireNonNullElse(
+                                            insisted.remove(row.key()), List.of())));
             if (locked.remove(row.key()) != null) lockedBytes -= HeldRows.sizeOf(row);
         }
     }

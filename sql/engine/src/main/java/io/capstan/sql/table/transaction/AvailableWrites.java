@@ -70,6 +70,11 @@ public final class AvailableWrites {
         return rows;
     }
 
+    /// The next write of this row gives these columns cells, also if their values stay.
+    public void insistOn(TableDefinition table, Bytes key, List<Integer> columns) {
+        rows(table).insisted.put(key, columns);
+    }
+
     /// Of two concurrent upserts each may insert the row. Both count in the counters at these
     /// positions.
     public void updateOnConflict(TableDefinition table, List<Integer> positions) {
