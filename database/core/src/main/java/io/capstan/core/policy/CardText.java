@@ -63,6 +63,18 @@ public record CardText(
         return new CardText(head, reads, survives, partition, normally, text, more);
     }
 
+    /// Without the further line that has this label.
+    CardText without(String label) {
+        return new CardText(
+                head,
+                reads,
+                survives,
+                partition,
+                normally,
+                transaction,
+                more.stream().filter(line -> !line.label().equals(label)).toList());
+    }
+
     /// With a further line at the end.
     public CardText with(String label, String text) {
         List<Line> all = new ArrayList<>(more);

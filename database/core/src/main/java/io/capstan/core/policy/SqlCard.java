@@ -18,7 +18,7 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
             Requirement.of(0).and(Dependency.SYSTEM_GROUP_COPY).and(Dependency.SQL_CATALOG_COPY);
 
     FrontendCard card() {
-        AccessMode usual = AccessMode.of(AccessMode.DEFAULT, table, policy().consistency());
+        AccessMode usual = usualMode();
         List<Availability> promises = new ArrayList<>(reads(usual, "reads"));
         promises.add(new Availability(Kind.WRITE, usual, "writes", writes()));
         if (hasTransactions() || hasCells()) {
@@ -38,8 +38,7 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
                         reservesKeys() || holdsCatalog()
                                 ? writes()
                                 : writes().and(Dependency.SQL_CATALOG)));
-        return new FrontendCard(
-                table, promises, CONNECTIONS, wording(usual), FeedSupport.cardText(policy()));
+        return new FrontendCard(table, promises, CONNECTIONS, wording(usual), feedLine());
     }
 
     private TablePolicy policy() {
@@ -92,17 +91,38 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
         return policy().quorum().filter(its -> its.conflict() == ConflictRule.CELLS).isPresent();
     }
 
-    /// A statement reads a row before it writes it.
+    /// A statement reads a row before it writes it. Without transactions it does so at the table's
+    /// level.
     private Requirement writes() {
-        return withSchema(
-                Requirement.ofWrites(table)
-                        .and(Requirement.ofReads(table, policy().consistency())));
+        Requirement reading = Availability.ofReads(table, usualMode(), "").getFirst().needs();
+        return withSchema(Requirement.ofWrites(table).and(reading));
+    }
+
+    private AccessMode usualMode() {
+        return AccessMode.of(AccessMode.DEFAULT, table, policy().consistency());
+    }
+
+    private String feedLine() {
+        return hasTransactions()
+                ? FeedSupport.cardText(policy())
+                : "refused: in SQL a feed needs a table with transactions";
     }
 
     private CardText wording(AccessMode usual) {
-        CardText text = table.rules().card(table);
+        // SQL's sessions also read the catalog, so what a protocol says of its own causal reads
+        // does not hold.
+        CardText text = table.rules().card(table).without("causal");
+        text =
+                text.withHead(
+                        text.head()
+                                .replaceFirst("merged by cell|conflict=cells", "merged by column"));
         if (writes().replicas() > Requirement.ofWrites(table).replicas())
-            text = text.withSurvives(text.survives() + "; a write also reads its row");
+            text =
+                    text.withSurvives(
+                            (policy().replicas() - writes().replicas())
+                                    + " of "
+                                    + policy().replicas()
+                                    + " replicas down, since a write first reads its row at the table's level");
         return text.withReads(readsLine(usual))
                 .withPartition(conflicts())
                 .withTransaction(transactionLine())

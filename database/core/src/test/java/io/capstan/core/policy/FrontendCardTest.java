@@ -34,6 +34,18 @@ class FrontendCardTest {
     }
 
     @Test
+    void aSqlWriteWithoutTransactionsMustProveTheTablesLevel() {
+        assertThat(
+                        card(
+                                "sql.shop.table_7",
+                                "replication=quorum conflict=lww read_quorum=1 write_quorum=1 consistency=causal"))
+                .contains(
+                        "3 of 3 replicas serves reads, writes",
+                        "0 of 3 replicas down",
+                        "a feed needs a table with transactions");
+    }
+
+    @Test
     void aFloorRemovesTheWeakMode() {
         Guarantees table = table("consistency_floor=linearizable");
         assertThat(derived(Frontend.SQL, table).modes()).allMatch(AccessMode::isLinearizable);

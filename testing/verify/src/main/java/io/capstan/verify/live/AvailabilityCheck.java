@@ -96,8 +96,9 @@ final class AvailabilityCheck {
         for (int i = 0; i < table.localities().size(); i++)
             regions.computeIfAbsent(table.localities().get(i).region(), _ -> new ArrayList<>())
                     .add(i + 1);
+        // Of two regions, either cut is the same.
         return regions.size() > 1
-                ? regions.values()
+                ? regions.values().stream().skip(regions.size() == 2 ? 1 : 0).toList()
                 : cluster.numbers().stream().limit(MAX_SINGLE_NODES).map(List::of).toList();
     }
 
