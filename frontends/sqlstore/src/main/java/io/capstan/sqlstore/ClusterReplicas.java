@@ -16,9 +16,10 @@ import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /// What the SQL sessions of a node can do without distant leaders.
@@ -32,6 +33,12 @@ record ClusterReplicas(CapstanClient client, Keyspaces keyspaces, VersionCopies 
             ReadOptions.at(Consistency.LINEARIZABLE).withDeadline(Duration.ofSeconds(3));
 
     private static final Bytes FIRST_KEY = Bytes.wrap(new byte[1]);
+
+    /// Callers ask again at once, and a refusal may have taken no time.
+    private static final Duration PAUSE_AFTER_SILENCE = Duration.ofMillis(100);
+
+    private record Probe(
+            String keyspace, KvShards.Shard shard, CompletionStage<Boolean> isSilent) {}
 
     @Override
     public boolean allowsLocalStatements() {
@@ -72,17 +79,24 @@ record ClusterReplicas(CapstanClient client, Keyspaces keyspaces, VersionCopies 
     }
 
     @Override
-    public List<KvShards.Shard> silentShards(String keyspace) {
-        Table table = keyspaces.call(() -> keyspaces.table(keyspace));
-        Map<KvShards.Shard, CompletionStage<Boolean>> silence = new LinkedHashMap<>();
-        for (KvShards.Shard shard : new ClusterShards(client, keyspaces, copies).list(keyspace))
-            silence.put(
-                    shard,
-                    probe(table, shard.range().from()).handle((_, failure) -> failure != null));
-        return silence.entrySet().stream()
-                .filter(each -> StepWaiter.join(each.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+    public Map<String, List<KvShards.Shard>> silentShards(List<String> names) {
+        List<Probe> probes = new ArrayList<>();
+        for (String name : names) {
+            Table table = keyspaces.call(() -> client.table(name));
+            for (KvShards.Shard shard : new ClusterShards(client, keyspaces, copies).list(name))
+                probes.add(
+                        new Probe(
+                                name,
+                                shard,
+                                probe(table, shard.range().from())
+                                        .handle((_, failure) -> failure != null)));
+        }
+        Map<String, List<KvShards.Shard>> silent = new TreeMap<>();
+        for (Probe probe : probes)
+            if (StepWaiter.join(probe.isSilent()))
+                silent.computeIfAbsent(probe.keyspace(), _ -> new ArrayList<>()).add(probe.shard());
+        if (!silent.isEmpty()) client.runtime().sleep(PAUSE_AFTER_SILENCE);
+        return silent;
     }
 
     private static CompletionStage<?> probe(Table table, Bytes start) {

@@ -52,7 +52,7 @@ final class LeaderWatch {
     }
 
     boolean isFor(Table other) {
-        return table.id().equals(other.id());
+        return dropped == null && table.id().equals(other.id());
     }
 
     boolean isSilent() {

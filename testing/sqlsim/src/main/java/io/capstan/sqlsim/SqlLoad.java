@@ -98,6 +98,7 @@ final class SqlLoad implements ClientLoad {
     private final boolean changesPolicies;
     private final boolean needsNewestVersion;
     private final boolean checksFreshness;
+    private final boolean checksLevels;
     private final boolean hasAvailableTables;
     private final int planned;
     private int tables;
@@ -122,14 +123,14 @@ final class SqlLoad implements ClientLoad {
 
         changesPolicies = random.chance(RUNS_WITH_POLICIES) && !checksFreshness;
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
-        hasAvailableTables = chosen == SqlPlan.Programs.AVAILABLE;
+        checksLevels = chosen == SqlPlan.Programs.LEVELS;
+        hasAvailableTables = chosen == SqlPlan.Programs.AVAILABLE || checksLevels;
         needsNewestVersion =
                 hasDirectories
                         || hasAvailableTables
                         || checksFreshness
-                        || chosen == SqlPlan.Programs.LEVELS
                         || chosen == SqlPlan.Programs.OBJECTS;
-        if (chosen == SqlPlan.Programs.LEVELS && !plan.hasOperator())
+        if (checksLevels && !plan.hasOperator())
             world.setLocalities(place -> new Locality("", "z" + place));
         if (chosen != SqlPlan.Programs.USUAL) {
             programs.subList(1, programs.size()).clear();
@@ -225,7 +226,7 @@ final class SqlLoad implements ClientLoad {
     @Override
     public void start(long forNanos) {
         world.setClientsWaiting(() -> busySessions > 0);
-        if (checksFreshness) spreadClocksAndSlowLinks();
+        if (checksFreshness || checksLevels) spreadClocksAndSlowLinks();
         scheduledBurst(world.now(), forNanos);
     }
 

@@ -188,4 +188,22 @@ class RegionAloneTest extends RegionCases {
             run(central, "commit");
         }
     }
+
+    @Test
+    void anUpdateThatHasWaitedForAnotherStaysInTheRegion() {
+        String update = "update tenants set n = n + 1 where t = 7 and id = 1 returning n";
+        SqlConnection app = connect(3);
+        SqlConnection other = connectBeside(app);
+        delayAll(50);
+        pass(5);
+        run(app, "begin", update);
+        run(other, "begin");
+        List<Long> result = new ArrayList<>();
+        other.process()
+                .startThread(0, () -> result.addAll(other.execute(update).numbers()), () -> {});
+        pass(1);
+        run(app, "commit");
+        world.runFor(SECOND_NANOS / 20);
+        assertThat(result).containsExactly(2L);
+    }
 }

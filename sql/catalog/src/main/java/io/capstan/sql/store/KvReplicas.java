@@ -6,6 +6,8 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.SessionToken;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// What the store can do without distant leaders; see docs/internals/local-statements.md. The
 /// defaults are those of a store with one copy of its rows.
@@ -65,9 +67,9 @@ public interface KvReplicas {
     /// Finds out in the background whether the node [#isCutOff].
     default void suspect(String keyspace) {}
 
-    /// The shards whose leaders do not answer within a moment.
-    default List<KvShards.Shard> silentShards(String keyspace) {
-        return List.of();
+    /// The shards whose leaders do not answer within a moment, for each keyspace that has such.
+    default Map<String, List<KvShards.Shard>> silentShards(List<String> keyspaces) {
+        return new TreeMap<>();
     }
 
     /// Where the shard of this key began when the node last looked.

@@ -37,6 +37,11 @@ public final class TravellingUsers implements Program {
     }
 
     private static final int USERS = 3;
+
+    /// A request follows the one before it at once, unless that takes two seconds.
+    private static final int MAX_WAITS = 400;
+
+    private static final long WAIT_MILLIS = 5;
     private static final int STATEMENTS_PER_REQUEST = 6;
     private static final String MULTI_PRIMARY = "everywhere";
     private static final List<String> TABLES = List.of("plain", "relaxed", "spread", MULTI_PRIMARY);
@@ -61,6 +66,7 @@ public final class TravellingUsers implements Program {
     private final StreamingCausalChecker causal = new StreamingCausalChecker();
     private final StreamingStalenessChecker staleness = new StreamingStalenessChecker(0);
     private final Map<Long, String> tokens = new TreeMap<>();
+    private final Map<Long, String> lastWritten = new TreeMap<>();
     private final Set<Long> busy = new TreeSet<>();
 
     @Override
@@ -80,13 +86,20 @@ public final class TravellingUsers implements Program {
     public void run(SqlAttempt attempt) {
         Randomness random = attempt.run.random();
         long user = random.below(USERS);
-        if (!busy.add(user)) return;
+        for (int waited = 0; !busy.add(user); waited++) {
+            if (waited == MAX_WAITS) return;
+            attempt.connection().process().sleep(WAIT_MILLIS);
+        }
         attempt.onOutcome(_ -> busy.remove(user));
+        // A request that only reads goes on where writes fail.
+        boolean writes = random.nextBoolean();
         for (int i = 0; i < STATEMENTS_PER_REQUEST; i++) {
             attempt.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
             attempt.execute(
                     "SET LOCAL capstan.session_token = '" + tokens.getOrDefault(user, "") + "'");
-            if (random.chance(0.35)) write(attempt, user, random.pick(TABLES));
+            if (writes && i % 2 == 1) write(attempt, user, random.pick(TABLES));
+            else if (i == 0)
+                read(attempt, user, lastWritten.getOrDefault(user, MULTI_PRIMARY), user);
             else
                 read(
                         attempt,
@@ -114,6 +127,7 @@ public final class TravellingUsers implements Program {
         if (!table.equals(MULTI_PRIMARY)) causal.writeInvoked(user, key, Value.of(number));
         attempt.execute("INSERT INTO " + table + " VALUES ($1, $2)", number, user);
         commit(attempt, user);
+        lastWritten.put(user, table);
         causal.writeAcknowledged(user, key, number);
         staleness.writeAcknowledged(key, number, attempt.run.nowNanos());
         var _ =

@@ -84,6 +84,7 @@ final class CatalogDifference {
 
     private static SqlCatalog withVersions(
             Database database, SqlCatalog before, SqlCatalog edited, Set<Integer> onlineOids) {
+        Set<String> unreached = new RegionalLocks(database).unreachedByRevocation(before, edited);
         long version = database.versionAfter(before);
         List<CatalogEntry> entries = new ArrayList<>(edited.entries());
         for (TableDefinition table : edited.tables()) {
@@ -92,7 +93,7 @@ final class CatalogDifference {
             if (table.equals(old)
                     // A revocation does not wait for a region that is cut off.
                     && (!AccessList.isNarrowedForWriters(before, edited, table)
-                            || new RegionalLocks(database).isOutOfReach(table))
+                            || unreached.contains(table.storage().keyspace().name()))
                     && before.childrenConcerningWriters(table.oid())
                             .equals(edited.childrenConcerningWriters(table.oid()))
                     && disabled.of(before, table.oid()).equals(disabled.of(edited, table.oid())))

@@ -29,7 +29,9 @@ record KeyMoves(SqlTransaction transaction, TableDefinition table) {
 
     /// For keys that the statement has locked.
     boolean anySinceSnapshot(List<Bytes> keys) {
-        if (mayBeOutOfReach()) return true;
+        if (mayBeOutOfReach()
+                || (KeyspaceNames.isDirectory(keyspace()) && transaction.local().takesRestart()))
+            return true;
         List<Bytes> markers = keys.stream().map(KeyMoves::marker).distinct().toList();
         List<@Nullable Bytes> newest =
                 transaction

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class LocalChecks {
     private static final List<Bytes> NO_ROW = List.of(StorageKeys.prefix(0));
 
+    /// After so many, a transaction asks another region instead of starting a statement again.
+    private static final int MAX_RESTARTS = 4;
+
     private final Database database;
     private final KvTransaction store;
     private final SchemaChecks checks;
@@ -42,6 +45,7 @@ public final class LocalChecks {
     private final Map<String, Bytes> lastKeys = new TreeMap<>();
 
     private boolean hasUsedCentral;
+    private int restarts;
 
     private final List<TableVersionRow> regional = new ArrayList<>();
     private final List<TableVersionRow> verified = new ArrayList<>();
@@ -128,6 +132,15 @@ public final class LocalChecks {
 
     boolean readsRegionally() {
         return !regional.isEmpty() && isPossible();
+    }
+
+    /// Whether the statement would rather start again than ask another region.
+    boolean takesRestart() {
+        database.waitLimit().requireThread();
+        return readsRegionally()
+                && !callsRoutines
+                && locks.mayRepeatStatement()
+                && restarts++ < MAX_RESTARTS;
     }
 
     /// The keyspaces in which its snapshot must be fresh; empty for all. Routines may read any that

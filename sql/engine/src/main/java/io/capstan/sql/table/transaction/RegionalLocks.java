@@ -6,11 +6,15 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.PartitionedKeys;
+import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.WaitLimit;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Finds the places of the table locks of regional tables. A writer takes its lock in one shard
@@ -43,10 +47,20 @@ record RegionalLocks(Database database) {
                 : LockPlace.ofFirstShard(keyspace);
     }
 
-    boolean isOutOfReach(TableDefinition table) {
-        return table.storage().isRegional()
-                && database.hasLocalStatements()
-                && !silentShards(table).isEmpty();
+    /// The keyspaces of the tables that `edited` takes rights on, but whose open writers cannot be
+    /// told.
+    Set<String> unreachedByRevocation(SqlCatalog before, SqlCatalog edited) {
+        List<String> narrowed =
+                before.tables().stream()
+                        .filter(table ->
+                                table.storage().isRegional()
+                                        && table.equals(edited.entry(table.oid()).orElse(null))
+                                        && AccessList.isNarrowedForWriters(before, edited, table))
+                        .map(table -> table.storage().keyspace().name())
+                        .toList();
+        return narrowed.isEmpty() || !database.hasLocalStatements()
+                ? new TreeSet<>()
+                : database.store().replicas().silentShards(narrowed).keySet();
     }
 
     /// Waits until all shards of the table answer, and tells the user which do not.
@@ -72,7 +86,11 @@ record RegionalLocks(Database database) {
     }
 
     private List<KvShards.Shard> silentShards(TableDefinition table) {
-        return database.store().replicas().silentShards(table.storage().keyspace().name());
+        String keyspace = table.storage().keyspace().name();
+        return database.store()
+                .replicas()
+                .silentShards(List.of(keyspace))
+                .getOrDefault(keyspace, List.of());
     }
 
     private static String describe(TableDefinition table, List<KvShards.Shard> silent) {
