@@ -2,7 +2,7 @@
 # Gives: work (a folder that goes at the end), servers (addresses), capstan (the command), and
 #   begin_cluster [OPTION...]    starts n1, n2, n3 with these options and waits until they serve
 #                                (founders=1: n1 alone; adjacent_ports=1: admin and SQL on the next two ports;
-#                                with_gateways='cql etcd': these ports too)
+#                                with_gateways='cql etcd': these ports too; with_regions=yes: n1 is in r1, and so on)
 #   start_node N | kill_node N... | pause_node N | resume_node N
 #   add_node N                   starts one more that joins
 #   use_certificates             makes all later nodes and commands secure; commands run as root
@@ -125,6 +125,7 @@ launch_node() {
         [ -n "${native[slot]:-}" ] || native[slot]=$(free_port)
         options+=("--$gateway" "127.0.0.1:${native[slot]}")
     done
+    [ -z "${with_regions:-}" ] || options+=(--locality "region=r$1")
     launch_node_at "$1" "127.0.0.1:${native[$1]}" "$servers"
 }
 
