@@ -1,5 +1,6 @@
 package io.capstan.operatorsim.application;
 
+import io.capstan.core.format.Feature;
 import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
 import io.capstan.sqlsim.process.SqlConnection;
@@ -143,7 +144,11 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
         return cluster.call(process -> {
             var connection = new SqlConnection(process, database, 0, false, _ -> {});
             try {
-                if (hasTransactions()) connection.execute("SET capstan.consistency = linearizable");
+                boolean isFresh =
+                        database.equals(WORKLOAD_DATABASE)
+                                && process.client().seemsActive(Feature.FRESH_SNAPSHOTS);
+                if (hasTransactions() && !isFresh)
+                    connection.execute("SET capstan.consistency = linearizable");
                 List<List<String>> rows = List.of();
                 for (String statement : sql.split("; ", -1))
                     rows = connection.execute(statement).rows();

@@ -45,13 +45,14 @@ public final class Votes implements Program {
     @Override
     public List<String> schema() {
         String columns =
-                " (id bigint PRIMARY KEY, likes bigint, voters bigint[]) WITH (counters = likes, sets = voters, shards = 2, replication = ";
+                " (id bigint PRIMARY KEY, likes bigint, voters bigint[]) WITH (counters = likes, sets = voters, replication =  ";
         // A multi-primary table may lose what only a lost disk had.
         return List.of(
                 "CREATE TABLE posts"
                         + columns
-                        + (run.mayLoseDisks() ? "quorum)" : "multi_primary)"),
-                "CREATE TABLE photos" + columns + "quorum)",
+                        + (run.mayLoseDisks() ? "quorum" : "multi_primary")
+                        + ", shards = 2)",
+                "CREATE TABLE photos" + columns + "quorum, shards = 1)",
                 "CREATE TABLE ballots (id bigint PRIMARY KEY)");
     }
 
