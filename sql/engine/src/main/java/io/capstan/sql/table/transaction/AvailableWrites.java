@@ -1,5 +1,7 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.sql.store.KvException;
+import java.util.function.Supplier;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.cell.Cells;
@@ -83,12 +85,22 @@ public final class AvailableWrites {
     }
 
     List<Cells> getAll(TableDefinition table, List<Bytes> keys, ReadLevel level) {
-        return store.getAll(table.storage().keyspace().name(), keys, level);
+        return read(() -> store.getAll(table.storage().keyspace().name(), keys, level));
     }
 
     KvPage scan(KvScan scan, ReadLevel level) {
-        return store.scan(scan, level);
-    }
+        return read(() -> store.scan(scan, level)); }
+
+/// A read conflicts only if its keyspace is gone. Then the statement can start again with the
+/// new catalog, also in a block.
+private <T> T read(Supplier<T> request) {
+ try {
+  return request.get();
+ } catch (KvException failure) {
+  if (failure.kind() != KvException.Kind.SERIALIZATION || !transaction.isInBlock()) throw failure;
+  throw new KvException(KvException.Kind.EXPECTATION_FAILED, failure.getMessage());
+ }
+}
 
     void requireWritable(TableDefinition table) {
         transaction.quorumWrites().requireNoneHeld();

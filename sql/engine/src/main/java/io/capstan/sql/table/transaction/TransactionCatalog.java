@@ -318,7 +318,8 @@ public final class TransactionCatalog {
         tableLocks.ended(store);
         database.endSchemaChange(committed, published);
         database.temporary().commit(published);
-        change.committed(published);
         if (affectsLeases) database.store().replicas().awaitCatalogLeases();
+// Statements that a fence has held back must find the new catalog when they start again.
+change.committed(published);
     }
 }
