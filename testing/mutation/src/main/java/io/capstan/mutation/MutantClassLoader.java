@@ -14,10 +14,19 @@ import java.util.Set;
 final class MutantClassLoader extends ClassLoader {
     private static final String CAPSTAN = "io.capstan.";
     private static final String CORE = "core";
+    private static final String KERNEL = "kernel";
 
-    /// The modules that import no other than `core`; `ArchitectureTest` enforces that.
+    /// The modules that import no other than `core` and `kernel`; `ArchitectureTest` enforces that.
     private static final Set<String> BASE_MODULES =
-            Set.of(CORE, "placement", "membership", "storage", "replication", "checker", "client");
+            Set.of(
+                    CORE,
+                    KERNEL,
+                    "placement",
+                    "membership",
+                    "storage",
+                    "replication",
+                    "checker",
+                    "client");
 
     private final List<String> mutatedModules;
     private final Map<String, byte[]> mutated;
@@ -41,7 +50,8 @@ final class MutantClassLoader extends ClassLoader {
     private boolean isUnaffected(String module) {
         return BASE_MODULES.contains(module)
                 && !mutatedModules.contains(module)
-                && !mutatedModules.contains(CORE);
+                && !mutatedModules.contains(CORE)
+                && !mutatedModules.contains(KERNEL);
     }
 
     private static String moduleOf(String className) {

@@ -2,13 +2,13 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.sql.api.SilentClient;
-import io.capstan.sql.api.SqlSession;
 import io.capstan.core.catalog.TableFence;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.TransactionQuery;
+import io.capstan.sql.api.SilentClient;
+import io.capstan.sql.api.SqlSession;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,49 +104,57 @@ class ConvertedTablesTest extends AvailableCases {
     }
 
     @Test
-void aStatementInABlockThatMeetsTheSwitchStartsAgain() {
- create("n int", "", "insert into t values (1, 0)");
- beginTheWayBack();
- world.runUntil(() -> isAboutToCommit, 5 * SECOND_NANOS);
+    void aStatementInABlockThatMeetsTheSwitchStartsAgain() {
+        create("n int", "", "insert into t values (1, 0)");
+        beginTheWayBack();
+        world.runUntil(() -> isAboutToCommit, 5 * SECOND_NANOS);
 
- run(here, "begin", "update t set n = 1 where id = 1", "commit");
+        run(here, "begin", "update t set n = 1 where id = 1", "commit");
 
- assertThat(rows(here, "table t")).isEqualTo("1|1");
-}
+        assertThat(rows(here, "table t")).isEqualTo("1|1");
+    }
 
-@Test
-void aFeedDoesNotSilentlyMissLaterChanges() {
- run(here, "create table t (id int primary key)");
- String cursor = rows(here, "select cursor from capstan_changes('t', 'scan')");
+    @Test
+    void aFeedDoesNotSilentlyMissLaterChanges() {
+        run(here, "create table t (id int primary key)");
+        String cursor = rows(here, "select cursor from capstan_changes('t', 'scan')");
 
- run(here, "alter table t set (replication = paxos)", "insert into t values (1)");
+        run(here, "alter table t set (replication = paxos)", "insert into t values (1)");
 
- assertFails("55000", "select from capstan_changes('t', '" + cursor + "')");
-}
+        assertFails("55000", "select from capstan_changes('t', '" + cursor + "')");
+    }
 
-@Test
-void aDumpedTableGetsItsCellsWithItsKey() {
- run(here, "create table t (id serial, n int, constraint capstan_policy check (('replication=multi_primary; shards=3; counters=n'::text IS NOT NULL)) no inherit)",
-  "insert into t (n) values (5), (null)", "alter table t add primary key (id)");
+    @Test
+    void aDumpedTableGetsItsCellsWithItsKey() {
+        run(
+                here,
+                "create table t (id serial, n int, constraint capstan_policy check (('replication=multi_primary; shards=3; counters=n'::text IS NOT NULL)) no inherit)",
+                "insert into t (n) values (5), (null)",
+                "alter table t add primary key (id)");
 
- assertEverywhere("select * from t order by id", "1|5 2|null");
-}
+        assertEverywhere("select * from t order by id", "1|5 2|null");
+    }
 
-@Test
-void soDoesOneThatTheSameMessageHasCreated() {
- on(here.process(), () -> {
-  SqlSession session = here.process().open("capstan", new SilentClient(() -> false));
-  for (var statement : session.parse("create table t (id int primary key, n int); create index on t (n); insert into t values (1, 5); alter table t set (replication = quorum); insert into t values (2, 5)")) {
-   var _ = statement.prepareOnce().bind(new Object[0]).next();
-  }
-  session.sync();
-  return true;
- });
+    @Test
+    void soDoesOneThatTheSameMessageHasCreated() {
+        on(
+                here.process(),
+                () -> {
+                    SqlSession session =
+                            here.process().open("capstan", new SilentClient(() -> false));
+                    for (var statement :
+                            session.parse(
+                                    "create table t (id int primary key, n int); create index on t (n); insert into t values (1, 5); alter table t set (replication = quorum); insert into t values (2, 5)")) {
+                        var _ = statement.prepareOnce().bind(new Object[0]).next();
+                    }
+                    session.sync();
+                    return true;
+                });
 
- assertEverywhere("select count(*) from t where n = 5", "2");
-}
+        assertEverywhere("select count(*) from t where n = 5", "2");
+    }
 
-@Override
+    @Override
     void sentBySql(Operation operation) {
         if (operation instanceof Command command
                 && TableFence.isChange(command)

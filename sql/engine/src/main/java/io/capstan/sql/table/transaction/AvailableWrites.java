@@ -1,7 +1,5 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.sql.store.KvException;
-import java.util.function.Supplier;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.cell.Cells;
@@ -11,6 +9,7 @@ import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvCells;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction's use of available tables. All its writes there take effect or none, but not at
@@ -89,18 +89,20 @@ public final class AvailableWrites {
     }
 
     KvPage scan(KvScan scan, ReadLevel level) {
-        return read(() -> store.scan(scan, level)); }
+        return read(() -> store.scan(scan, level));
+    }
 
-/// A read conflicts only if its keyspace is gone. Then the statement can start again with the
-/// new catalog, also in a block.
-private <T> T read(Supplier<T> request) {
- try {
-  return request.get();
- } catch (KvException failure) {
-  if (failure.kind() != KvException.Kind.SERIALIZATION || !transaction.isInBlock()) throw failure;
-  throw new KvException(KvException.Kind.EXPECTATION_FAILED, failure.getMessage());
- }
-}
+    /// A read conflicts only if its keyspace is gone. Then the statement can start again with the
+    /// new catalog, also in a block.
+    private <T> T read(Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.SERIALIZATION || !transaction.isInBlock())
+                throw failure;
+            throw new KvException(KvException.Kind.EXPECTATION_FAILED, failure.getMessage());
+        }
+    }
 
     void requireWritable(TableDefinition table) {
         transaction.quorumWrites().requireNoneHeld();

@@ -319,7 +319,7 @@ public final class TransactionCatalog {
         database.endSchemaChange(committed, published);
         database.temporary().commit(published);
         if (affectsLeases) database.store().replicas().awaitCatalogLeases();
-// Statements that a fence has held back must find the new catalog when they start again.
-change.committed(published);
+        // Statements that a fence has held back must find the new catalog when they start again.
+        change.committed(published);
     }
 }
