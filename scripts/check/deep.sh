@@ -14,6 +14,7 @@ deep_stages() {
         echo "fresh-$name long_simulation sim campaigns $name --fresh"
     done
     for name in $(seq "$mutant_groups"); do echo "mutants-$name mutant_group $name"; done
+    for name in $(scripts/live/verify-cards.sh --list); do echo "cards-$name scripts/live/verify-cards.sh $name"; done
     for name in $(live_scripts); do
         # Some scripts have the name of a campaign.
         if grep -qxF "$name" <<<"$(campaign_names)"; then printf live-; fi
@@ -36,16 +37,16 @@ format format
 END
 }
 
-# The scripts in scripts/live, without the three that only the others use.
+# The scripts in scripts/live, without the three that only the others use, and one that has a stage for each run.
 live_scripts() {
-    basename -s .sh scripts/live/*.sh | grep -vxE 'cluster|pgbench|verdicts'
+    basename -s .sh scripts/live/*.sh | grep -vxE 'cluster|pgbench|verdicts|verify-cards'
 }
 
 # The stage with this name, or those of a group. Without a name, all.
 stages_named() { # NAME
     deep_stages | awk -v name="${1/#drawn-seeds/fresh}" '
         name == "" || $1 == name || $1 == "live-" name ||
-        (name ~ /^(fresh|mutants)$/ && index($1, name "-") == 1) || (name == "live" && $2 ~ /^scripts\/live/)'
+        (name ~ /^(cards|fresh|mutants)$/ && index($1, name "-") == 1) || (name == "live" && $2 ~ /^scripts\/live/)'
 }
 
 # Sets passed_at, needs_seconds and last_end.

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.cli.Capstan;
 import io.capstan.cli.common.Terminal;
+import io.capstan.client.net.Address;
+import io.capstan.core.policy.AccessMode;
+import io.capstan.core.policy.Frontend;
 import io.capstan.junit.CapstanExtension;
 import io.capstan.junit.TestCluster;
 import io.capstan.junit.TestNode;
+import io.capstan.verify.live.wire.WireSession;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.sql.Connection;
@@ -16,10 +20,14 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Uses the JUnit extension and `capstan fault` as the tests of an application do.
 @Tag("slow")
@@ -77,6 +85,28 @@ class DemoFaultsIT {
         assertThat(fault("stop", "n2", "--for", "2h")).startsWith("1").contains("to 1h");
         assertThatThrownBy(() -> cluster.delay(Duration.ofSeconds(3), "n1"))
                 .hasMessageContaining("0 to 2000 ms");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Frontend.class)
+    void theVerifiersClientsWorkAtTheAddressesOfANode(Frontend frontend, TestCluster cluster) {
+        TestNode node = cluster.node("n2");
+        String address =
+                switch (frontend) {
+                    case SQL -> node.sqlAddress();
+                    case CQL -> node.cqlAddress();
+                    case DYNAMODB -> node.dynamoDbEndpoint().getAuthority();
+                    case ETCD -> node.etcdEndpoint().getAuthority();
+                };
+        String mode = frontend == Frontend.CQL ? "QUORUM" : AccessMode.DEFAULT;
+        try (WireSession session =
+                WireSession.open(frontend, Address.parse(address), mode, Duration.ofMinutes(1))) {
+            session.createTable(new TreeMap<>());
+            session.putAll(List.of("a", "b"), "1");
+            assertThat(session.compareAndSet("a", Optional.empty(), "2")).isFalse();
+            assertThat(session.compareAndSet("a", Optional.of("1"), "3")).isTrue();
+            assertThat(session.get("a")).contains("3");
+        }
     }
 
     /// The exit code and the output.

@@ -33,6 +33,10 @@ public final class CardLoad extends LiveWorkload {
     /// Twice `clock.max_error`.
     private static final Duration FAULTY_CLOCK_ERROR = Duration.ofMillis(500);
 
+    /// One client outwaits its node's own deadline, to test that what the node then refuses has no
+    /// effect.
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(12);
+
     private final WireTable table;
     private final OperationMix mix;
     private final Duration clockError;
@@ -52,12 +56,17 @@ public final class CardLoad extends LiveWorkload {
 
     @Override
     CardClient client(int number, List<List<Integer>> stations, RunContext run) {
+        return client(number, stations, run, ClientSessions.DEADLINE);
+    }
+
+    private CardClient client(
+            int number, List<List<Integer>> stations, RunContext run, Duration timeout) {
         return new CardClient(
                 number,
                 table.card(),
                 mode ->
                         new ModeClient(
-                                new WireConnection(table, mode, stations, run.recorder()),
+                                new WireConnection(table, mode, stations, run.recorder(), timeout),
                                 new OperationGenerator(
                                         number, mix, table.card().table(), run.seed(), mode),
                                 run.recorder(),
@@ -70,7 +79,12 @@ public final class CardLoad extends LiveWorkload {
             throws InterruptedException {
         List<CardClient> clients =
                 run.cluster().numbers().stream()
-                        .map(node -> client(settings.clients() + node, List.of(List.of(node)), run))
+                        .map(node ->
+                                client(
+                                        settings.clients() + node,
+                                        List.of(List.of(node)),
+                                        run,
+                                        node == 1 ? LONG_TIMEOUT : ClientSessions.DEADLINE))
                         .toList();
         try {
             availability =

@@ -59,7 +59,8 @@ public final class TransactionLoad extends LiveWorkload {
                                         sqlTable.get(),
                                         sqlTable.get().card().modes().getFirst(),
                                         stations,
-                                        run.recorder()),
+                                        run.recorder(),
+                                        ClientSessions.DEADLINE),
                                 isolation)
                         : new TransactionRunner.Native(
                                 run.sessions(stations), run.table(), isolation);

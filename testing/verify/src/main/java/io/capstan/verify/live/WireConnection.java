@@ -3,6 +3,7 @@ package io.capstan.verify.live;
 import io.capstan.core.policy.AccessMode;
 import io.capstan.verify.live.wire.WireFailure;
 import io.capstan.verify.live.wire.WireSession;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ final class WireConnection implements AutoCloseable {
     private final AccessMode mode;
     private final List<Integer> nodes;
     private final boolean roams;
+    private final Duration timeout;
     private final OperationRecorder recorder;
     private final Map<Integer, WireSession> sessions = new TreeMap<>();
     private int node;
@@ -30,7 +32,9 @@ final class WireConnection implements AutoCloseable {
             WireTable table,
             AccessMode mode,
             List<List<Integer>> stations,
-            OperationRecorder recorder) {
+            OperationRecorder recorder,
+            Duration timeout) {
+        this.timeout = timeout;
         this.table = table;
         this.mode = mode;
         this.recorder = recorder;
@@ -67,8 +71,7 @@ final class WireConnection implements AutoCloseable {
     }
 
     private WireSession session() {
-        return sessions.computeIfAbsent(
-                node, _ -> table.open(node, mode.name(), ClientSessions.DEADLINE));
+        return sessions.computeIfAbsent(node, _ -> table.open(node, mode.name(), timeout));
     }
 
     private void moveOn() {
