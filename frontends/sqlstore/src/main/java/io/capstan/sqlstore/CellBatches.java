@@ -140,7 +140,10 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
                             ? Optional.ofNullable(RowCells.marker(Cells.decode(row.value())))
                                     .map(Cell::value)
                             : Optional.of(row.value());
-            return value.map(RecordedWrites::decode);
+            return value.map(RecordedWrites::decode)
+                    .filter(record ->
+                            record.parts().stream()
+                                    .allMatch(part -> part.table().matches("\\d{1,18}")));
         } catch (MalformedDataException _) {
             return Optional.empty();
         }
@@ -158,16 +161,31 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
                 .whenDone(_ -> {});
     }
 
-    /// No deletion is forgotten within `version_age`. Until then one replica is enough, so a node
-    /// that is alone completes its batches.
     @Override
     public Promise<Optional<RecordedWrites>> confirm(Entry entry, RecordedWrites seen) {
+        return Promise.of(
+                readAgain(entry, seen).filter(record -> staysInDatabase(entry.home, record)));
+    }
+
+    /// A replay has all rights, and whoever may write the keyspace could have made the record.
+    private boolean staysInDatabase(Table home, RecordedWrites record) {
+        List<TableId> named = record.parts().stream().map(CellBatches::tableOf).toList();
+        return client.catalog(ReadOptions.at(Consistency.EVENTUAL)).tables().stream()
+                        .filter(table -> table.id().equals(home.id()) || named.contains(table.id()))
+                        .map(table -> Keyspaces.mainOf(table.name()))
+                        .distinct()
+                        .count()
+                <= 1;
+    }
+
+    /// No deletion is forgotten within `version_age`. Until then one replica is enough, so a node
+    /// that is alone completes its batches.
+    private Optional<RecordedWrites> readAgain(Entry entry, RecordedWrites seen) {
         Table home = entry.home;
         Bytes key = entry.keys.getFirst();
         if (!isBesideRows(home))
-            return Promise.of(
-                    home.get(key, ReadOptions.at(Consistency.LINEARIZABLE))
-                            .flatMap(row -> recordIn(home, row)));
+            return home.get(key, ReadOptions.at(Consistency.LINEARIZABLE))
+                    .flatMap(row -> recordIn(home, row));
         Bytes id = key.slice(0, key.length() - Integer.BYTES);
         boolean isYoung = ageOf(key).compareTo(home.policy().versionAge()) < 0;
         ReplicaCount count =
@@ -175,12 +193,12 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
                         ? ReplicaCount.ALL
                         : isYoung ? ReplicaCount.AS_TABLE : ReplicaCount.MAJORITY;
         if (seen.parts().isEmpty())
-            return Promise.of(Optional.of(seen).filter(_ -> !hasStagedRecords(home, id)));
+            return Optional.of(seen).filter(_ -> !hasStagedRecords(home, id));
         if (key.equals(key(id, 0)) || read(home, key(id, 0), count).isPresent())
-            return Promise.of(read(home, key, count));
+            return read(home, key, count);
         if (ageOf(key).compareTo(MAX_STAGING.multipliedBy(2)) > 0
                 && read(home, key(id, 0), ReplicaCount.ALL).isEmpty()) delete(entry);
-        return Promise.of(Optional.empty());
+        return Optional.empty();
     }
 
     private static Optional<RecordedWrites> read(Table home, Bytes key, ReplicaCount count) {

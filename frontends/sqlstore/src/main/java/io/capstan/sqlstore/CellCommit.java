@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// One commit of rows of available tables. A single request decides it: the write of the rows if
 /// they are in one shard, else that of their record in the batch log. Nothing before that request
@@ -29,10 +31,8 @@ import java.util.function.Function;
 ///
 /// After a [Suspension] it goes on where it was.
 final class CellCommit {
-    /// After so many pauses it no longer waits for a busy counter, and adds a total to it.
-    private static final int MAX_PAUSES = 500;
-
-    private static final Duration PAUSE = Duration.ofMillis(2);
+    /// After so many waits it adds a total to a busy counter.
+    private static final int MAX_WAITS = 20;
 
     /// A row with more bytes, or cells that weigh as much, is asked for room before a batch is
     /// logged.
@@ -50,6 +50,8 @@ final class CellCommit {
 
     private final List<ShardRows> writes = new ArrayList<>();
     private final List<ShardRows> large = new ArrayList<>();
+    private @Nullable CompletableFuture<Boolean> turn;
+    private int waits;
     private boolean hasEntries;
     private boolean mayTakeEffect;
     private boolean isDone;
@@ -137,11 +139,12 @@ final class CellCommit {
                 rows.stream().filter(row -> Increments.areIn(row.cells())).toList();
         if (counting.isEmpty()) return;
         List<CounterTotals.CountedRow> wanted = counting.stream().map(this::counted).toList();
-        for (int pauses = 0; totals.isEmpty(); pauses++)
-            counters.take(wanted, pauses < MAX_PAUSES)
+        while (totals.isEmpty())
+            counters.take(wanted, waits < MAX_WAITS)
                     .ifPresentOrElse(
                             taken -> taken.forEach(total -> totals.put(total, Cells.NONE)),
-                            () -> requests.sleep(PAUSE));
+                            () -> awaitTurn(wanted));
+        if (turn != null) turn.complete(false);
         Map<String, List<CounterTotals.Total>> unknown = new TreeMap<>();
         Iterator<RowWrite> row = counting.iterator();
         for (CounterTotals.Total total : totals.keySet()) {
@@ -150,6 +153,12 @@ final class CellCommit {
                 unknown.computeIfAbsent(keyspace, _ -> new ArrayList<>()).add(total);
         }
         unknown.forEach(this::readTotals);
+    }
+
+    private void awaitTurn(List<CounterTotals.CountedRow> wanted) {
+        waits++;
+        if (turn == null || turn.isDone()) turn = counters.turnAt(wanted);
+        requests.awaitBriefly(turn);
     }
 
     /// If the node's own writes are out of reach, the next attempt gets new totals.
@@ -261,6 +270,7 @@ final class CellCommit {
     }
 
     void close() {
+        if (turn != null) turn.complete(false);
         totals.keySet().forEach(mayTakeEffect ? counters::retire : counters::release);
         totals.clear();
     }

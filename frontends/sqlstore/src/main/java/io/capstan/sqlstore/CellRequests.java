@@ -154,6 +154,14 @@ final class CellRequests {
         suspendedCall = null;
     }
 
+    /// Waits for the event, but not much longer than [StepWaiter#CHECK_MILLIS].
+    void awaitBriefly(CompletableFuture<?> event) {
+        if (event.isDone()) return;
+        if (loop.isOnLoop())
+            throw limit.maySuspend() ? loop.until(event, _ -> true) : Suspension.NEEDS_THREAD;
+        if (!StepWaiter.endsWithin(event, StepWaiter.CHECK_MILLIS)) limit.check();
+    }
+
     void sleep(Duration time) {
         if (loop.isOnLoop()) throw Suspension.NEEDS_THREAD;
         limit.check();

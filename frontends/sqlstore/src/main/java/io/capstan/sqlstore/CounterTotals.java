@@ -6,11 +6,14 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.shard.KeyHash;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.cell.Cells;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// The totals that this process keeps in the counters of rows. A commit adds its increments to a
@@ -61,6 +64,11 @@ final class CounterTotals {
 
     private final ClientRuntime runtime;
     private final LinkedHashMap<CountedRow, List<Total>> rows = new LinkedHashMap<>();
+
+    /// Who waits for each busy row: at most one for each session.
+    private final Map<CountedRow, Deque<CompletableFuture<Boolean>>> waiters =
+            new LinkedHashMap<>();
+
     private long name;
     private boolean hasForgotten;
 
@@ -78,6 +86,28 @@ final class CounterTotals {
             hasForgotten = true;
         }
         return Optional.of(taken);
+    }
+
+    /// Completes when it is the caller's turn at the first busy row. A caller that stops waiting
+    /// completes it.
+    synchronized CompletableFuture<Boolean> turnAt(List<CountedRow> wanted) {
+        CompletableFuture<Boolean> turn = runtime.newFuture();
+        wanted.stream()
+                .filter(this::isBusy)
+                .findFirst()
+                .ifPresentOrElse(
+                        row -> waiters.computeIfAbsent(row, _ -> new ArrayDeque<>()).add(turn),
+                        () -> turn.complete(true));
+        return turn;
+    }
+
+    private void wakeNext(CountedRow row) {
+        Deque<CompletableFuture<Boolean>> queue = waiters.get(row);
+        if (queue == null) return;
+        queue.removeIf(CompletableFuture::isDone);
+        CompletableFuture<Boolean> next = queue.poll();
+        if (queue.isEmpty()) waiters.remove(row);
+        if (next != null) runtime.execute(() -> next.complete(true));
     }
 
     private boolean isBusy(CountedRow row) {
@@ -108,12 +138,14 @@ final class CounterTotals {
 
     synchronized void release(Total total) {
         total.isHeld = false;
+        wakeNext(total.row);
     }
 
     /// Later totals get another name, so that none has this one's element.
     synchronized void retire(Total total) {
-        Objects.requireNonNull(rows.get(total.row)).remove(total);
+        rows.getOrDefault(total.row, new ArrayList<>()).remove(total);
         name = 0;
         hasForgotten = false;
+        wakeNext(total.row);
     }
 }

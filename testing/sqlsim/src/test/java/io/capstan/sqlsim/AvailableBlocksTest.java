@@ -11,11 +11,13 @@ import io.capstan.sim.world.SimNode;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Transactions and schema changes on available tables.
+@Tag("slow")
 class AvailableBlocksTest extends AvailableCases {
     /// A router and a replica both answer a request.
     private final Set<Object> counted = new LinkedHashSet<>();
@@ -113,6 +115,28 @@ class AvailableBlocksTest extends AvailableCases {
         away.switchOn();
         pass(12);
         assertThat(run(other, "select count(*) from t")).containsExactly(29L);
+    }
+
+    @Test
+    void manySessionsOfOneNodeTakeTurnsAtACounter() {
+        create("n int", ", counters = n", "insert into t values (1, 0)");
+        for (int i = 0; i < 12; i++) {
+            boolean onLoop = i % 2 == 0;
+            here.process()
+                    .startThread(
+                            0,
+                            () -> {
+                                var session =
+                                        new SqlConnection(
+                                                here.process(), "capstan", 0, false, _ -> {});
+                                if (onLoop) session.offeringOnLoop();
+                                for (int left = 5; left > 0; left--)
+                                    session.execute("update t set n = n + 1 where id = 1");
+                            },
+                            () -> {});
+        }
+        pass(2);
+        assertEverywhere("select n from t", "60");
     }
 
     @Test

@@ -55,6 +55,11 @@ final class DatabaseRestore {
             throw new BackupException(
                     "%s has SQL objects that need cluster version %d; nothing was changed. Finish the upgrade first",
                     name, Feature.SQL_OBJECTS.since());
+        if (complete.catalog().tables().stream().anyMatch(TableDefinition::hasCells)
+                && Snapshot.clusterVersion(client) < Feature.SQL_CELLS.since())
+            throw new BackupException(
+                    "%s has tables that merge by column, which needs cluster version %d; nothing was changed. Finish the upgrade first",
+                    name, Feature.SQL_CELLS.since());
         present = exists ? live().read() : new StoredCatalog(name, Collections.emptyMap());
         var partial = new PartialCatalog(complete.catalog(), savedTables);
         partial.lostTables().forEach(this::requireGone);
