@@ -1,5 +1,6 @@
 package io.capstan.sqlsim.program;
 
+import java.util.function.Consumer;
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
@@ -41,6 +42,7 @@ public final class LoneRegion implements Program {
 
     private final World world;
     private final boolean cutsOff;
+private final Consumer<Consumer<SqlAttempt>> elsewhere;
     private final NumberedWrites rows = new NumberedWrites("regional row");
     private final Set<Long> acknowledged = new TreeSet<>();
     private long tableEdition;
@@ -50,8 +52,9 @@ public final class LoneRegion implements Program {
     private boolean isCutOff;
     private int cuts;
 
-    public LoneRegion(World world, SqlRun run) {
-        this.world = world;
+    public LoneRegion(World world, SqlRun run, Consumer<Consumer<SqlAttempt>> elsewhere) {
+this.elsewhere = elsewhere;
+this.world = world;
         cutsOff = run.hasNoFaults() && !run.reshards();
     }
 
@@ -87,6 +90,7 @@ public final class LoneRegion implements Program {
         if (attempt.run.random().nextBoolean()) {
             attempt.execute(view(edition));
             viewEdition = edition;
+elsewhere.accept(this::use);
             return;
         }
         mayHaveFence = true;
@@ -95,21 +99,14 @@ public final class LoneRegion implements Program {
                         + edition);
         mayHaveFence = false;
         tableEdition = edition;
+elsewhere.accept(this::use);
         attempt.run.mark(Mark.REGIONAL_TABLE_REWRITTEN);
     }
 
     private void use(SqlAttempt attempt) {
         attempt.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
-        for (int i = 0; i < 3; i++) {
-            long least = viewEdition;
-            int cutsBefore = isCutOff ? -1 : cuts;
-            long found = attempt.execute("TABLE lone_edition").numbers().getFirst();
-            if (found < least && cutsOff && cutsBefore == cuts)
-                attempt.run.report(
-                        ViolationCollector.LEVELS,
-                        "the view has edition " + found + " after " + least);
-            attempt.pause();
-        }
+readView(attempt);
+attempt.pause();
         Set<Long> missing = new TreeSet<>(acknowledged);
         attempt.execute("SELECT id FROM lone").numbers().forEach(missing::remove);
         if (!missing.isEmpty())
@@ -130,7 +127,14 @@ public final class LoneRegion implements Program {
         });
     }
 
-    /// The node needs a replica of the system table and of the catalog, and no schema change may be
+    private void readView(SqlAttempt attempt) {
+long least = viewEdition;
+int cutsBefore = isCutOff ? -1 : cuts;
+long found = attempt.execute("TABLE lone_edition").numbers().getFirst();
+if (found < least && cutsOff && cutsBefore == cuts) attempt.run.report(ViolationCollector.LEVELS, "the view has edition " + found + " after " + least);
+}
+
+/// The node needs a replica of the system table and of the catalog, and no schema change may be
     /// half done.
     private boolean mayCutOff(SqlAttempt attempt) {
         SqlProcess process = attempt.connection().process();

@@ -1,5 +1,7 @@
 package io.capstan.sqlsim.program;
 
+import java.util.function.Consumer;
+import io.capstan.checker.history.OperationOutcome;
 import io.capstan.checker.history.Value;
 import io.capstan.checker.session.SessionGuarantee;
 import io.capstan.checker.streaming.GuaranteeViolation;
@@ -36,13 +38,9 @@ public final class TravellingUsers implements Program {
         READ_OLD_ROW
     }
 
-    private static final int USERS = 3;
+    private static final int USERS = 5;
 
-    /// A request follows the one before it at once, unless that takes two seconds.
-    private static final int MAX_WAITS = 400;
-
-    private static final long WAIT_MILLIS = 5;
-    private static final int STATEMENTS_PER_REQUEST = 6;
+private static final int REQUESTS_PER_VISIT = 5;
     private static final String MULTI_PRIMARY = "everywhere";
     private static final List<String> TABLES = List.of("plain", "relaxed", "spread", MULTI_PRIMARY);
     private static final List<String> OPTIONS =
@@ -57,7 +55,7 @@ public final class TravellingUsers implements Program {
                     "bounded(3s)",
                     "bounded(700ms) else eventual",
                     "read_your_writes",
-                    "monotonic_reads",
+                    "read_your_writes else eventual", "monotonic_reads",
                     "causal else read_your_writes",
                     "linearizable else bounded(2s) else eventual",
                     "linearizable else causal else monotonic_reads");
@@ -68,6 +66,9 @@ public final class TravellingUsers implements Program {
     private final Map<Long, String> tokens = new TreeMap<>();
     private final Map<Long, String> lastWritten = new TreeMap<>();
     private final Set<Long> busy = new TreeSet<>();
+private final Consumer<Consumer<SqlAttempt>> elsewhere;
+
+public TravellingUsers(Consumer<Consumer<SqlAttempt>> elsewhere) { this.elsewhere = elsewhere; }
 
     @Override
     public List<String> schema() {
@@ -83,44 +84,37 @@ public final class TravellingUsers implements Program {
     }
 
     @Override
-    public void run(SqlAttempt attempt) {
-        Randomness random = attempt.run.random();
-        long user = random.below(USERS);
-        for (int waited = 0; !busy.add(user); waited++) {
-            if (waited == MAX_WAITS) return;
-            attempt.connection().process().sleep(WAIT_MILLIS);
-        }
-        attempt.onOutcome(_ -> busy.remove(user));
-        // A request that only reads goes on where writes fail.
-        boolean writes = random.nextBoolean();
-        for (int i = 0; i < STATEMENTS_PER_REQUEST; i++) {
-            attempt.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
-            attempt.execute(
-                    "SET LOCAL capstan.session_token = '" + tokens.getOrDefault(user, "") + "'");
-            if (writes && i % 2 == 1) write(attempt, user, random.pick(TABLES));
-            else if (i == 0)
-                read(attempt, user, lastWritten.getOrDefault(user, MULTI_PRIMARY), user);
-            else
-                read(
-                        attempt,
-                        user,
-                        random.pick(TABLES),
-                        random.nextBoolean() ? user : random.below(USERS));
-        }
-    }
+public void run(SqlAttempt attempt) { request(attempt, attempt.run.random().below(USERS), REQUESTS_PER_VISIT); }
+
+/// It begins with a read of what the request before it has just written.
+private void request(SqlAttempt attempt, long user, int left) {
+    if (!busy.add(user)) return;
+    attempt.onOutcome(outcome -> {
+        busy.remove(user);
+        if (left > 1 && outcome != OperationOutcome.INFO) elsewhere.accept(next -> request(next, user, left - 1));
+    });
+    Randomness random = attempt.run.random();
+    read(attempt, user, lastWritten.getOrDefault(user, MULTI_PRIMARY), user);
+    read(attempt, user, random.pick(TABLES), random.below(USERS));
+    if (random.chance(0.7)) write(attempt, user, random.pick(TABLES));
+}
+
+private void begin(SqlAttempt attempt, long user) {
+    attempt.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
+    attempt.execute("SET LOCAL capstan.session_token = '" + tokens.getOrDefault(user, "") + "'");
+}
 
     private void commit(SqlAttempt attempt, long user) {
         attempt.execute("COMMIT");
-        attempt.begin();
-        attempt.execute(
-                "SET LOCAL capstan.session_token = '" + tokens.getOrDefault(user, "") + "'");
+begin(attempt, user);
         tokens.put(
                 user, attempt.execute("SHOW capstan.session_token").rows().getFirst().getFirst());
         attempt.execute("COMMIT");
     }
 
     private void write(SqlAttempt attempt, long user, String table) {
-        long number = attempt.run.nextNumber();
+        begin(attempt, user);
+long number = attempt.run.nextNumber();
         Value key = Value.of(table + user);
         var before = sessions.knownVersions(user, key);
         // Such a row records only what its node has seen.
@@ -136,7 +130,8 @@ public final class TravellingUsers implements Program {
     }
 
     private void read(SqlAttempt attempt, long user, String table, long author) {
-        SqlRun run = attempt.run;
+        begin(attempt, user);
+SqlRun run = attempt.run;
         String choice = run.random().pick(CHOICES);
         boolean hasHint = run.random().nextBoolean();
         if (run.random().nextBoolean()) attempt.execute("SET TRANSACTION READ ONLY");
