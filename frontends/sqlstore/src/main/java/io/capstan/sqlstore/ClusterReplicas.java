@@ -14,6 +14,7 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvReplicaReads;
 import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvShards;
+import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -141,5 +142,12 @@ record ClusterReplicas(CapstanClient client, Keyspaces keyspaces, VersionCopies 
     @Override
     public SessionToken decodeToken(String text) {
         return ConnectionTokens.decode(text).token();
+    }
+
+    @Override
+    public void dependOnToken(String keyspace, ReadLevel level) {
+        if (!level.session().carried().isNone())
+            keyspaces.runOnAnyThread(() ->
+                    new TokenDependencies(client, keyspaces).add(keyspaces.table(keyspace), level));
     }
 }

@@ -145,7 +145,10 @@ final class SqlLoad implements ClientLoad {
                                 List.of(
                                         new FreshCounters(
                                                 random.nextBoolean(), plan.hasOperator()));
-                        case LEVELS -> List.of(new TravellingUsers(this::followAtOnce), new LoneRegion(world, run, this::followAtOnce));
+                        case LEVELS ->
+                                List.of(
+                                        new TravellingUsers(this::followAtOnce),
+                                        new LoneRegion(world, run, this::followAtOnce));
                         case OBJECTS -> ObjectPrograms.all();
                     });
         }
@@ -336,13 +339,21 @@ final class SqlLoad implements ClientLoad {
     }
 
     /// Runs a further transaction through any node, before news can have got there.
-private void followAtOnce(Consumer<SqlAttempt> statements) {
-    if (stopped || busySessions == 0) return;
-    busySessions++;
-    world.scheduler().at(world.now(), () -> onAnyNode(process -> { var _ = nodes.transact(process, statements); }, () -> busySessions--));
-}
+    private void followAtOnce(Consumer<SqlAttempt> statements) {
+        if (stopped || busySessions == 0) return;
+        busySessions++;
+        world.scheduler()
+                .at(
+                        world.now(),
+                        () ->
+                                onAnyNode(
+                                        process -> {
+                                            var _ = nodes.transact(process, statements);
+                                        },
+                                        () -> busySessions--));
+    }
 
-/// Like an application, it tries again through any node. Each try writes other numbers.
+    /// Like an application, it tries again through any node. Each try writes other numbers.
     private void transact(
             Consumer<SqlAttempt> statements, int attemptsLeft, Consumer<OperationOutcome> then) {
         OperationOutcome[] outcome = {OperationOutcome.FAIL};

@@ -9,6 +9,8 @@ import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.shard.Position;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlstore.SqlTableNames;
 import java.util.List;
@@ -167,6 +169,42 @@ class ReadLevelsTest extends RegionCases {
         world.heal();
         assertThat(run(user, "select n from carts union all select n from orders"))
                 .containsExactly(2L, 2L);
+    }
+
+    @Test
+    void aCausalWriteDependsOnItsTokenOrFails() {
+        String columns =
+                " (id int primary key) with (replication = 'multi_primary', consistency = 'causal', shards = 1)";
+        run(central, "create table posts" + columns, "create table replies" + columns);
+        SqlConnection second = connect(2);
+        pass(15);
+        run(central, "insert into posts values (1)");
+        String carry =
+                "set capstan.session_token = '" + text(central, "show capstan.session_token") + "'";
+        HybridTime posted = on(central.process(), central.process().client()::sessionToken).seen();
+        run(second, carry, "insert into replies values (1)");
+        pass(1);
+        assertThat(run(app, "table replies")).containsExactly(1L);
+        assertThat(on(app.process(), app.process().client()::sessionToken).positions().values())
+                .anyMatch(at ->
+                        at.position() instanceof Position.CausalPast past
+                                && !posted.isAfter(past.inherited().untracked()));
+
+        cutOff(3);
+        pass(1);
+        run(central, "insert into posts values (2)");
+        run(
+                app,
+                "set capstan.session_token = '"
+                        + text(central, "show capstan.session_token")
+                        + "'");
+        assertThat(failure(app, "insert into replies values (2)")).startsWith("57P03");
+        assertThat(
+                        run(
+                                connectBeside(app),
+                                "insert into replies values (3)",
+                                "select count(*) from replies"))
+                .containsExactly(2L);
     }
 
     @Test

@@ -421,6 +421,11 @@ public final class CapstanClient implements AutoCloseable {
     }
 
     @Internal
+    public void addToSession(SessionToken proven) {
+        connection.changeSession(session -> session.merge(proven));
+    }
+
+    @Internal
     public SessionToken sessionToken() {
         return connection.sessionToken();
     }

@@ -38,6 +38,10 @@ public interface KvReplicas {
         return SessionToken.NONE;
     }
 
+    /// Before a write without a transaction: at `causal`, makes it depend on the token of its
+    /// connection, or fails.
+    default void dependOnToken(String keyspace, ReadLevel level) {}
+
     /// Whether the node knows that the cluster has `LOCAL_STATEMENTS`. It never waits.
     default boolean allowsLocalStatements() {
         return false;

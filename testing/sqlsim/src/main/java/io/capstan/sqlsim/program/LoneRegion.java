@@ -1,6 +1,5 @@
 package io.capstan.sqlsim.program;
 
-import java.util.function.Consumer;
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// Uses a table that belongs to the third node, while other sessions rewrite it and replace a view
 /// of it. In a run without faults that node has the only replica, and the program itself cuts it
@@ -42,7 +42,7 @@ public final class LoneRegion implements Program {
 
     private final World world;
     private final boolean cutsOff;
-private final Consumer<Consumer<SqlAttempt>> elsewhere;
+    private final Consumer<Consumer<SqlAttempt>> elsewhere;
     private final NumberedWrites rows = new NumberedWrites("regional row");
     private final Set<Long> acknowledged = new TreeSet<>();
     private long tableEdition;
@@ -53,8 +53,8 @@ private final Consumer<Consumer<SqlAttempt>> elsewhere;
     private int cuts;
 
     public LoneRegion(World world, SqlRun run, Consumer<Consumer<SqlAttempt>> elsewhere) {
-this.elsewhere = elsewhere;
-this.world = world;
+        this.elsewhere = elsewhere;
+        this.world = world;
         cutsOff = run.hasNoFaults() && !run.reshards();
     }
 
@@ -90,7 +90,7 @@ this.world = world;
         if (attempt.run.random().nextBoolean()) {
             attempt.execute(view(edition));
             viewEdition = edition;
-elsewhere.accept(this::use);
+            elsewhere.accept(this::use);
             return;
         }
         mayHaveFence = true;
@@ -99,14 +99,14 @@ elsewhere.accept(this::use);
                         + edition);
         mayHaveFence = false;
         tableEdition = edition;
-elsewhere.accept(this::use);
+        elsewhere.accept(this::use);
         attempt.run.mark(Mark.REGIONAL_TABLE_REWRITTEN);
     }
 
     private void use(SqlAttempt attempt) {
         attempt.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
-readView(attempt);
-attempt.pause();
+        readView(attempt);
+        attempt.pause();
         Set<Long> missing = new TreeSet<>(acknowledged);
         attempt.execute("SELECT id FROM lone").numbers().forEach(missing::remove);
         if (!missing.isEmpty())
@@ -128,13 +128,15 @@ attempt.pause();
     }
 
     private void readView(SqlAttempt attempt) {
-long least = viewEdition;
-int cutsBefore = isCutOff ? -1 : cuts;
-long found = attempt.execute("TABLE lone_edition").numbers().getFirst();
-if (found < least && cutsOff && cutsBefore == cuts) attempt.run.report(ViolationCollector.LEVELS, "the view has edition " + found + " after " + least);
-}
+        long least = viewEdition;
+        int cutsBefore = isCutOff ? -1 : cuts;
+        long found = attempt.execute("TABLE lone_edition").numbers().getFirst();
+        if (found < least && cutsOff && cutsBefore == cuts)
+            attempt.run.report(
+                    ViolationCollector.LEVELS, "the view has edition " + found + " after " + least);
+    }
 
-/// The node needs a replica of the system table and of the catalog, and no schema change may be
+    /// The node needs a replica of the system table and of the catalog, and no schema change may be
     /// half done.
     private boolean mayCutOff(SqlAttempt attempt) {
         SqlProcess process = attempt.connection().process();

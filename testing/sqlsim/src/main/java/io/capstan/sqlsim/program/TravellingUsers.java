@@ -1,6 +1,5 @@
 package io.capstan.sqlsim.program;
 
-import java.util.function.Consumer;
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.checker.history.Value;
 import io.capstan.checker.session.SessionGuarantee;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -40,7 +40,7 @@ public final class TravellingUsers implements Program {
 
     private static final int USERS = 5;
 
-private static final int REQUESTS_PER_VISIT = 5;
+    private static final int REQUESTS_PER_VISIT = 5;
     private static final String MULTI_PRIMARY = "everywhere";
     private static final List<String> TABLES = List.of("plain", "relaxed", "spread", MULTI_PRIMARY);
     private static final List<String> OPTIONS =
@@ -55,7 +55,8 @@ private static final int REQUESTS_PER_VISIT = 5;
                     "bounded(3s)",
                     "bounded(700ms) else eventual",
                     "read_your_writes",
-                    "read_your_writes else eventual", "monotonic_reads",
+                    "read_your_writes else eventual",
+                    "monotonic_reads",
                     "causal else read_your_writes",
                     "linearizable else bounded(2s) else eventual",
                     "linearizable else causal else monotonic_reads");
@@ -66,9 +67,11 @@ private static final int REQUESTS_PER_VISIT = 5;
     private final Map<Long, String> tokens = new TreeMap<>();
     private final Map<Long, String> lastWritten = new TreeMap<>();
     private final Set<Long> busy = new TreeSet<>();
-private final Consumer<Consumer<SqlAttempt>> elsewhere;
+    private final Consumer<Consumer<SqlAttempt>> elsewhere;
 
-public TravellingUsers(Consumer<Consumer<SqlAttempt>> elsewhere) { this.elsewhere = elsewhere; }
+    public TravellingUsers(Consumer<Consumer<SqlAttempt>> elsewhere) {
+        this.elsewhere = elsewhere;
+    }
 
     @Override
     public List<String> schema() {
@@ -84,29 +87,33 @@ public TravellingUsers(Consumer<Consumer<SqlAttempt>> elsewhere) { this.elsewher
     }
 
     @Override
-public void run(SqlAttempt attempt) { request(attempt, attempt.run.random().below(USERS), REQUESTS_PER_VISIT); }
+    public void run(SqlAttempt attempt) {
+        request(attempt, attempt.run.random().below(USERS), REQUESTS_PER_VISIT);
+    }
 
-/// It begins with a read of what the request before it has just written.
-private void request(SqlAttempt attempt, long user, int left) {
-    if (!busy.add(user)) return;
-    attempt.onOutcome(outcome -> {
-        busy.remove(user);
-        if (left > 1 && outcome != OperationOutcome.INFO) elsewhere.accept(next -> request(next, user, left - 1));
-    });
-    Randomness random = attempt.run.random();
-    read(attempt, user, lastWritten.getOrDefault(user, MULTI_PRIMARY), user);
-    read(attempt, user, random.pick(TABLES), random.below(USERS));
-    if (random.chance(0.7)) write(attempt, user, random.pick(TABLES));
-}
+    /// It begins with a read of what the request before it has just written.
+    private void request(SqlAttempt attempt, long user, int left) {
+        if (!busy.add(user)) return;
+        attempt.onOutcome(outcome -> {
+            busy.remove(user);
+            if (left > 1 && outcome != OperationOutcome.INFO)
+                elsewhere.accept(next -> request(next, user, left - 1));
+        });
+        Randomness random = attempt.run.random();
+        read(attempt, user, lastWritten.getOrDefault(user, MULTI_PRIMARY), user);
+        read(attempt, user, random.pick(TABLES), random.below(USERS));
+        if (random.chance(0.7)) write(attempt, user, random.pick(TABLES));
+    }
 
-private void begin(SqlAttempt attempt, long user) {
-    attempt.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
-    attempt.execute("SET LOCAL capstan.session_token = '" + tokens.getOrDefault(user, "") + "'");
-}
+    private void begin(SqlAttempt attempt, long user) {
+        attempt.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
+        attempt.execute(
+                "SET LOCAL capstan.session_token = '" + tokens.getOrDefault(user, "") + "'");
+    }
 
     private void commit(SqlAttempt attempt, long user) {
         attempt.execute("COMMIT");
-begin(attempt, user);
+        begin(attempt, user);
         tokens.put(
                 user, attempt.execute("SHOW capstan.session_token").rows().getFirst().getFirst());
         attempt.execute("COMMIT");
@@ -114,11 +121,14 @@ begin(attempt, user);
 
     private void write(SqlAttempt attempt, long user, String table) {
         begin(attempt, user);
-long number = attempt.run.nextNumber();
+        long number = attempt.run.nextNumber();
         Value key = Value.of(table + user);
         var before = sessions.knownVersions(user, key);
-        // Such a row records only what its node has seen.
-        if (!table.equals(MULTI_PRIMARY)) causal.writeInvoked(user, key, Value.of(number));
+        boolean isCausal = attempt.run.random().nextBoolean();
+        if (isCausal) attempt.execute("SET LOCAL capstan.consistency = causal");
+        // At a weaker level, a multi-primary row depends only on what its node has seen.
+        if (isCausal || !table.equals(MULTI_PRIMARY))
+            causal.writeInvoked(user, key, Value.of(number));
         attempt.execute("INSERT INTO " + table + " VALUES ($1, $2)", number, user);
         commit(attempt, user);
         lastWritten.put(user, table);
@@ -131,7 +141,7 @@ long number = attempt.run.nextNumber();
 
     private void read(SqlAttempt attempt, long user, String table, long author) {
         begin(attempt, user);
-SqlRun run = attempt.run;
+        SqlRun run = attempt.run;
         String choice = run.random().pick(CHOICES);
         boolean hasHint = run.random().nextBoolean();
         if (run.random().nextBoolean()) attempt.execute("SET TRANSACTION READ ONLY");

@@ -112,6 +112,9 @@ public final class AvailableWrites {
                                     + table.name()
                                     + "\" in a block above READ COMMITTED")
                     .withDetail("Its writes have no single order, so they cannot be isolated.");
+        database.store()
+                .replicas()
+                .dependOnToken(table.storage().keyspace().name(), transaction.level());
     }
 
     /// For a transaction without other writes. It can be suspended.

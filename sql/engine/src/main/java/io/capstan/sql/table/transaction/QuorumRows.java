@@ -83,6 +83,7 @@ final class QuorumRows implements RowStore {
     @Override
     public void write(Map<Bytes, @Nullable Bytes> values) {
         if (values.size() > 1) throw severalRows();
+        if (!values.isEmpty()) store.replicas().dependOnToken(keyspace.name(), level);
         isReadCurrent &= values.isEmpty();
         values.forEach((Bytes key, @Nullable Bytes value) ->
                 writes.write(new HeldWrite(table, key, readForWrite.get(key), value), inBlock));
