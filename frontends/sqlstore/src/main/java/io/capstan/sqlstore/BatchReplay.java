@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// The background task of a node that finds the batches which SQL's commits have left in the
@@ -35,6 +36,9 @@ import java.util.stream.Stream;
 public final class BatchReplay {
     /// The most shards that one round looks at. The next round goes on after them.
     private static final int MAX_SHARDS = 128;
+
+    /// A shard with more records, deleted ones included, is read again to its end.
+    private static final int PROBED_RECORDS = 256;
 
     /// A shard that does not answer must not hold up the others.
     private static final Duration DEADLINE = Duration.ofSeconds(2);
@@ -115,10 +119,11 @@ public final class BatchReplay {
         keyspaces.forgetUnlessIn(all);
         boolean[] isEmpty = {true};
         for (Place place :
-                places(
-                        all.stream()
-                                .filter(each -> Keyspaces.mainOf(each.name()).equals(main))
-                                .toList()))
+                withRecords(
+                        places(
+                                all.stream()
+                                        .filter(each -> Keyspaces.mainOf(each.name()).equals(main))
+                                        .toList())))
             replay(
                     place,
                     true,
@@ -130,6 +135,34 @@ public final class BatchReplay {
                         return concernsTable;
                     });
         return isEmpty[0];
+    }
+
+    /// Asks the shards side by side, because a table's writers are waiting.
+    private static List<Place> withRecords(List<Place> places) {
+        List<Place> found = new ArrayList<>();
+        for (List<Place> some :
+                places.stream().gather(Gatherers.windowFixed(MAX_SHARDS)).toList()) {
+            var pages =
+                    some.stream()
+                            .map(place ->
+                                    reader(place, true)
+                                            .pageAsync(
+                                                    place.prefix,
+                                                    place.prefix.prefixEnd(),
+                                                    PROBED_RECORDS,
+                                                    Bytes.EMPTY,
+                                                    options(place, true).withDeadline(DEADLINE)))
+                            .toList()
+                            .iterator();
+            for (Place place : some) {
+                CapstanClient.Page page = StepWaiter.join(pages.next());
+                if (!page.more().isEmpty()
+                        || page.rows().stream()
+                                .anyMatch(row -> CellBatches.recordIn(place.home, row).isPresent()))
+                    found.add(place);
+            }
+        }
+        return found;
     }
 
     private static Stream<TableId> tablesOf(RecordedWrites record) {

@@ -29,8 +29,18 @@ final class TableConversion {
     /// Writers stop after a round that was this short, or no shorter than the one before.
     private static final long SHORT_ROUND_MICROS = 250_000;
 
+    /// If writers have waited so long for a silent shard, they go on.
+    private static final long MAX_IDLE_SWITCH_MICROS = 6_000_000;
+
     private static final long NOTICE_INTERVAL_MICROS = 10_000_000;
     private static final long RETRY_MILLIS = 250;
+
+    /// Ends the last round between two batches, so that the feed can go on.
+    private static final class SilentShard extends RuntimeException {
+        SilentShard() {
+            super(null, null, false, false);
+        }
+    }
 
     private final SchemaEdit edit;
     private final TableDefinition source;
@@ -40,6 +50,7 @@ final class TableConversion {
     private final TableSwitch users;
     private final RowCopier copier;
     private long copiedRows;
+    private long lastRowMicros;
     private long lastNoticeMicros;
     private String awaited = "";
 
@@ -101,11 +112,13 @@ final class TableConversion {
             new DirectoryTables(edit).update(edit.catalogOfStorage());
             new AvailableTables(edit).update(edit.catalogOfStorage());
             edit.markStorageCurrent();
-            users.stopReaders();
+            users.endWithCommit();
             edit.context().transaction().advanceSnapshot();
             return copiedRows;
         } catch (RuntimeException failure) {
             users.cancel();
+            if (failure instanceof KvException cause && cause.isConflict())
+                notice("this attempt has failed: " + cause.getMessage());
             throw failure;
         }
     }
@@ -117,10 +130,28 @@ final class TableConversion {
             do {
                 catchUp(changes);
                 progress.beginPhase("waiting for writers before the switch", 0);
-            } while (!users.stopWriters());
-            progress.beginPhase("converting: scanning the last changes", 0);
-            changes.catchUp(this::copy, this::idle);
+            } while (!users.stopWriters() || !finishes(changes));
         }
+    }
+
+    /// False if the writers go on again.
+    private boolean finishes(KvConversions.Changes changes) {
+        progress.beginPhase("converting: scanning the last changes", 0);
+        lastRowMicros = edit.database().unixMicros();
+        try {
+            changes.catchUp(this::copy, this::idleWhileWritersWait);
+            if (users.stopReaders()) return true;
+        } catch (SilentShard _) {
+            showWait("a shard to deliver its last changes");
+        }
+        users.resume();
+        return false;
+    }
+
+    private void idleWhileWritersWait(Optional<String> obstacle) {
+        idle(obstacle);
+        if (edit.database().unixMicros() - lastRowMicros > MAX_IDLE_SWITCH_MICROS)
+            throw new SilentShard();
     }
 
     private void beginScan() {
@@ -163,6 +194,7 @@ final class TableConversion {
                                 page.stream()
                                         .map(row -> new Change(row.key(), row.value(), true))
                                         .toList()));
+        if (!users.stopReaders()) throw TableSwitch.interrupted();
     }
 
     /// Only cells have timestamps by which a write that arrives late does no harm.
@@ -187,6 +219,7 @@ final class TableConversion {
     private void copy(List<Change> changes) {
         int rows = copier.copy(changes);
         copiedRows += rows;
+        lastRowMicros = edit.database().unixMicros();
         progress.advance(rows);
         keepAlive(changes.stream().mapToLong(row -> row.key().length()).sum());
         if (isNoticeDue()) notice(copiedRows + " rows copied so far");

@@ -63,15 +63,12 @@ public final class TableSwitch {
         endAbandoned(database, keyspace);
         KvConversions.Fence found = database.store().conversions().fence(keyspace);
         if (found.stage() != Stage.OPEN) throw SchemaChange.conflict();
-        Bytes guard = StorageKeys.conversion(keyspace);
-        transaction.store().lock(database.keyspace(), guard, KvTransaction.LockMode.EXCLUSIVE);
-        transaction.store().delete(database.keyspace(), guard);
         fence = found;
         awaitAllNodes();
     }
 
     /// Lets writers go on, and returns once every node answers.
-    public void awaitAllNodes() {
+    private void awaitAllNodes() {
         while (!reaches(Stage.COPYING)) database.waitLimit().check();
     }
 
@@ -93,11 +90,28 @@ public final class TableSwitch {
             change.excludeWriters(table);
             return true;
         }
+        // Not earlier, because the lock would end with any leader during the copy.
+        Bytes guard = StorageKeys.conversion(keyspace);
+        transaction.store().lock(database.keyspace(), guard, KvTransaction.LockMode.EXCLUSIVE);
+        transaction.store().delete(database.keyspace(), guard);
         if (reaches(Stage.COPYING) && stopsBatches() && reaches(Stage.NO_WRITES)) return true;
+        resume();
+        return false;
+    }
+
+    /// Lets users go on for a while. With transactions, only a new attempt of the statement does
+    /// that.
+    public void resume() {
+        if (fence == null) throw interrupted();
         awaitAllNodes();
         database.store().conversions().pause(stepMillis);
         stepMillis = Math.min(2 * stepMillis, LONGEST_STEP_MILLIS);
-        return false;
+    }
+
+    public static KvException interrupted() {
+        return new KvException(
+                KvException.Kind.SERIALIZATION,
+                "a node has failed while the table was switching, and the table is unchanged; run the statement again");
     }
 
     /// A transaction that logs a batch with its commit reads a row, then looks at the fence, and
@@ -113,12 +127,14 @@ public final class TableSwitch {
         return Bytes.ofLong(count == null ? 1 : count.longAt(0) + 1);
     }
 
-    /// Call it last. A node with the old schema would otherwise go on reading the old rows.
-    public void stopReaders() {
-        if (!reaches(Stage.CLOSED))
-            throw new KvException(
-                    KvException.Kind.SERIALIZATION,
-                    "a node has failed while the table was switching, and the table is unchanged; run the statement again");
+    /// Returns whether all nodes have stopped. One with the old schema would go on reading the old
+    /// rows.
+    public boolean stopReaders() {
+        return reaches(Stage.CLOSED);
+    }
+
+    /// Call it last.
+    public void endWithCommit() {
         change.afterCommit(published -> end(lastStage(published, keyspace, Stage.CLOSED)));
     }
 
