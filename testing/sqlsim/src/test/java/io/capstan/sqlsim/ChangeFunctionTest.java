@@ -63,6 +63,38 @@ class ChangeFunctionTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aCursorDoesNotPassTheEndOfItsFeed() {
+        run(sql, "create table child (id int not null)", "alter table child inherit t");
+        next("t");
+        run(
+                sql,
+                "insert into t values (2)",
+                "alter table child no inherit t",
+                "insert into t values (3)",
+                "alter table child inherit t");
+        world.runUntil(() -> false, SECOND_NANOS);
+        assertThat(next("t")).containsExactly("c2");
+        assertThatThrownBy(() -> next("t")).hasMessageContaining("no longer a part");
+    }
+
+    @Test
+    void onlyTheOwnerSeesADroppedColumn() {
+        run(sql, "create role bob", "alter table t add pin int");
+        next("t");
+        run(
+                sql,
+                "insert into t values (2, 1234)",
+                "alter table t drop pin",
+                "grant select on t to bob",
+                "set role bob");
+        String pins =
+                "select count(change->'after'->'pin') from capstan_changes('t', '" + cursor + "')";
+        assertThat(run(sql, pins)).containsExactly(0L);
+        assertThat(run(sql, "reset role", "alter table t owner to bob", "set role bob", pins))
+                .containsExactly(1L);
+    }
+
+    @Test
     void neitherACursorNorAnEarlierNameGivesRights() {
         next("t");
         run(

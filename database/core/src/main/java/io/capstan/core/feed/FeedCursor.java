@@ -72,6 +72,16 @@ public final class FeedCursor {
                         .toList());
     }
 
+    /// For a reader that has thrown away the changes after this time.
+    @Internal
+    public FeedCursor notAfter(HybridTime time) {
+        return movedTo(
+                startTime,
+                spans.stream()
+                        .map(span -> span.withTime(HybridTime.min(span.time(), time)))
+                        .toList());
+    }
+
     FeedCursor movedTo(HybridTime start, List<FeedSpan> reached) {
         return new FeedCursor(cluster, table, keys, start, FeedSpans.joined(reached));
     }

@@ -68,7 +68,7 @@ public record FeedPages(CapstanClient client) implements SqlChanges {
         for (long bytes = 0; ; limit.check()) {
             SqlFeed.Batch batch;
             try {
-                batch = feed.next(POLL);
+                batch = feed.next(POLL, wanted.hiddenColumns());
             } catch (CapstanException end) {
                 if (changes.isEmpty()) throw end;
                 return new Page(changes, feed.cursor(), resolved, true); // The next call fails.

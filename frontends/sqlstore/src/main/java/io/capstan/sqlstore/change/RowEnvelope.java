@@ -18,11 +18,13 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the changes of a table with one definition in Debezium's envelope. Values are as
 /// `to_json` writes them in UTC, so numbers keep all their digits.
 final class RowEnvelope {
+    private final TableDefinition root;
     private final TableDefinition table;
     private final RowFormat format;
     private final Bytes prefix;
@@ -33,6 +35,7 @@ final class RowEnvelope {
     /// The rows are stored in `table`, and shown with the name and columns of `root`: that table,
     /// or an ancestor.
     RowEnvelope(String database, SqlCatalog catalog, TableDefinition root, TableDefinition table) {
+        this.root = root;
         this.table = table;
         String schema = catalog.schema(root.schemaOid()).name();
         format = new StoredTable(schema, table).format();
@@ -52,7 +55,7 @@ final class RowEnvelope {
 
     /// Empty if the change is of no row of the table: of an index entry among its partitions, of a
     /// copy of a version row, or of a row that one transaction has inserted and deleted.
-    Optional<String> of(FeedChange change, long nowMillis) {
+    Optional<String> of(FeedChange change, long nowMillis, IntPredicate hiddenColumns) {
         Bytes key = PartitionedKeys.original(change.key());
         Optional<Row> before = change.previous().filter(RowEnvelope::isRow);
         Optional<Row> after = change.row().filter(RowEnvelope::isRow);
@@ -62,9 +65,9 @@ final class RowEnvelope {
                 change.isFromScan() ? "r" : before.isEmpty() ? "c" : after.isEmpty() ? "d" : "u";
         return Optional.of(
                 "{\"before\":"
-                        + json(key, before)
+                        + json(key, before, hiddenColumns)
                         + ",\"after\":"
-                        + json(key, after)
+                        + json(key, after, hiddenColumns)
                         + ",\"source\":{"
                         + source
                         + ",\"snapshot\":\""
@@ -84,11 +87,13 @@ final class RowEnvelope {
         return !VersionCopy.isCopy(stored.key(), stored.value());
     }
 
-    private String json(Bytes key, Optional<Row> row) {
+    private String json(Bytes key, Optional<Row> row, IntPredicate hiddenColumns) {
         if (row.isEmpty()) return "null";
         @Nullable Object[] values = format.decode(key, row.get().value(), allColumns);
         StringJoiner object = new StringJoiner(",", "{", "}");
-        for (int i : shownColumns) {
+        for (int place = 0; place < shownColumns.length; place++) {
+            if (hiddenColumns.test(root.columns().get(place).number())) continue;
+            int i = shownColumns[place];
             TableColumn column = table.columns().get(i);
             object.add(
                     JsonText.quote(column.name())

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -245,6 +246,11 @@ public final class SqlFeed implements AutoCloseable {
     /// Waits for changes or a later resolved time, for about `timeout`; the batch may be empty.
     /// Throws a [CapstanException] once the feed has ended.
     public Batch next(Duration timeout) {
+        return next(timeout, _ -> false);
+    }
+
+    /// The same without the columns that have these numbers.
+    Batch next(Duration timeout, IntPredicate hiddenColumns) {
         if (end != null && hasEnded) throw end.why();
         awaitAnyBatch(timeout);
         HybridTime latest = HybridTime.ZERO;
@@ -252,7 +258,8 @@ public final class SqlFeed implements AutoCloseable {
         if (!knowsCatalogUntil(latest, timeout)) return new Batch(List.of(), Optional.empty());
         HybridTime last = end == null ? HybridTime.MAX : end.time().previous();
         List<String> lines = new ArrayList<>();
-        storages.values().forEach(each -> each.deliver(last, wallMillis.getAsLong(), lines));
+        storages.values()
+                .forEach(each -> each.deliver(last, wallMillis.getAsLong(), hiddenColumns, lines));
         HybridTime resolved =
                 storages.values().stream().map(StorageFeed::resolved).reduce(last, HybridTime::min);
         hasEnded = resolved.equals(last);

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The changes in the storage of one table, which is that of a [SqlFeed] or a descendant of it. A
@@ -83,19 +84,20 @@ final class StorageFeed implements AutoCloseable {
         }
     }
 
-    /// Adds the received changes up to `last`.
-    void deliver(HybridTime last, long wallMillis, List<String> lines) {
+    /// Adds the received changes up to `last`. The cursor stays there too, so that whoever resumes
+    /// from it meets the same end.
+    void deliver(HybridTime last, long wallMillis, IntPredicate hiddenColumns, List<String> lines) {
         if (arrival == null) return;
         for (FeedChange change : arrival.batch().changes())
             if (!change.time().isAfter(last))
                 definitions
                         .floorEntry(change.time())
                         .getValue()
-                        .of(change, wallMillis)
+                        .of(change, wallMillis, hiddenColumns)
                         .ifPresent(lines::add);
         resolved = arrival.batch().resolved().orElse(resolved);
         definitions.headMap(definitions.floorKey(resolved)).clear();
-        delivered = arrival.after();
+        delivered = new SqlFeedCursor(storageId, arrival.after().rows().notAfter(last));
         arrival = null;
         requested = null;
     }

@@ -4,6 +4,7 @@ import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.WaitLimit;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.IntPredicate;
 
 /// The feeds of SQL's tables. Many threads call it at once.
 public interface SqlChanges {
@@ -14,8 +15,14 @@ public interface SqlChanges {
     String SCAN = "scan";
 
     /// `snapshot` is an [exported one][KvTransaction#exportSnapshot]. Without changes up to it, the
-    /// call waits for one for `waitMillis`.
-    record Wanted(String database, int tableOid, String cursor, long snapshot, long waitMillis) {}
+    /// call waits for one for `waitMillis`. `hiddenColumns` tests the numbers of columns.
+    record Wanted(
+            String database,
+            int tableOid,
+            String cursor,
+            long snapshot,
+            long waitMillis,
+            IntPredicate hiddenColumns) {}
 
     /// `changes` are JSON objects. `hasMore` says that some up to the snapshot may still be
     /// missing.

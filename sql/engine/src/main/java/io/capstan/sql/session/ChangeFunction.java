@@ -9,11 +9,13 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.type.RecordValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /// `capstan_changes`, which reads the next part of a table's feed. The session keeps nothing
 /// between two calls.
@@ -66,7 +68,8 @@ final class ChangeFunction {
                         table.oid(),
                         call.text(1),
                         context.transaction().exportSnapshot(),
-                        waitMillis(call));
+                        waitMillis(call),
+                        hiddenColumns(context, table));
         SessionAccess access = context.access();
         requireAllRows(access, access.rights(), table);
         SqlChanges.Page page =
@@ -78,6 +81,15 @@ final class ChangeFunction {
                     access.rights().in(context.database().newestCatalogOf(database)),
                     table);
         return page;
+    }
+
+    /// Today's privileges say nothing about a column that only the past has.
+    private static IntPredicate hiddenColumns(SessionContext context, TableDefinition table) {
+        if (context.access().isSuperuser()) return _ -> false;
+        SqlCatalog newest = context.database().newestCatalogOf(context.database().name());
+        TableDefinition today = newest.object(TableDefinition.class, table.oid()).orElse(table);
+        if (context.access().rights().in(newest).administers(today)) return _ -> false;
+        return number -> number <= today.lastColumnNumber() && today.position(number) < 0;
     }
 
     private static long waitMillis(Arguments call) {
