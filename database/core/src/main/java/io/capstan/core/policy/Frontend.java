@@ -2,6 +2,7 @@ package io.capstan.core.policy;
 
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.locality.Placement;
 import java.util.Arrays;
 import java.util.Locale;
@@ -25,7 +26,7 @@ public enum Frontend {
     private boolean canHave(TablePolicy policy) {
         return switch (this) {
             case SQL -> true;
-            case CQL -> policy.keepsPrefixes() && policy.quorum().isPresent();
+            case CQL -> policy.keepsPrefixes() && policy.has(Trait.REQUEST_QUORUMS);
             case DYNAMODB, ETCD -> policy.keepsPrefixes();
         };
     }

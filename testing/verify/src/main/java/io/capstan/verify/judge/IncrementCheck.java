@@ -27,8 +27,11 @@ public final class IncrementCheck {
                         .findFirst();
         if (total.isEmpty()) return new RunVerdict.Unknown("the counter was not read at the end");
         String story =
-                "%s acknowledged and %s unknown increments gave %s"
-                        .formatted(increments.ok(), increments.unknown(), total.get());
+                increments.ok()
+                        + " acknowledged and "
+                        + increments.unknown()
+                        + " unknown increments gave "
+                        + total.get();
         boolean isPossible =
                 total.get() >= increments.ok()
                         && total.get() <= increments.ok() + increments.unknown();
