@@ -8,6 +8,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.feed.FeedSpans;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Expiry;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Row;
@@ -94,7 +95,8 @@ final class ClusterChanges implements KvConversions.Changes {
         return new Change(
                 change.key(),
                 change.row().map(Row::value).orElse(null),
-                hasOneOrder && change.isFromScan());
+                hasOneOrder && change.isFromScan(),
+                change.row().map(Expiry::of).orElse(Expiry.NONE));
     }
 
     @Override

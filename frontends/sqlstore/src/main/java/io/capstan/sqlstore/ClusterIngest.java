@@ -9,7 +9,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.WaitLimit;
@@ -25,6 +27,7 @@ final class ClusterIngest implements KvIngest {
 
     private final Keyspaces keyspaces;
     private final BlockWriter blocks;
+    private final boolean hasTtl;
 
     ClusterIngest(CapstanClient client, Keyspaces keyspaces, String keyspace, WaitLimit limit) {
         this.keyspaces = keyspaces;
@@ -33,6 +36,7 @@ final class ClusterIngest implements KvIngest {
                 found.policy().has(Trait.ONE_ORDER)
                         ? found.withDeadline(BLOCK_DEADLINE)
                         : found.withReplicas(ReplicaCount.ALL);
+        hasTtl = table.policy().quorum().filter(its -> !its.ttl().isZero()).isPresent();
         boolean hasTransactions = table.policy().has(Trait.TRANSACTIONS);
         blocks =
                 new BlockWriter(
@@ -55,6 +59,13 @@ final class ClusterIngest implements KvIngest {
     @Override
     public void put(Bytes key, Bytes value) {
         run(() -> blocks.add(new Mutation.Put(key, value)));
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value, Expiry expiry) {
+        Expiry kept = expiry instanceof Expiry.None ? new Expiry.At(HybridTime.MAX) : expiry;
+        run(() ->
+                blocks.add(new Mutation.Put(key, value, Bytes.EMPTY, hasTtl ? kept : Expiry.NONE)));
     }
 
     @Override

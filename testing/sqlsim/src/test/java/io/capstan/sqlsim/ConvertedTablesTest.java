@@ -73,6 +73,42 @@ class ConvertedTablesTest extends AvailableCases {
     }
 
     @Test
+    void aTtlAppliesOnlyToLaterWrites() {
+        create("n int", ", counters = n", "insert into t values (1)");
+        assertFails("0A000", "alter table t set (ttl = '20s')");
+        run(
+                here,
+                "alter table t reset (counters)",
+                "alter table t set (ttl = '20s')",
+                "insert into t values (2)");
+        pass(12);
+        run(here, "alter table t set (shards = 1)");
+        assertEverywhere("select id from t order by id", "1 2");
+        pass(9);
+        assertEverywhere("select id from t", "1");
+    }
+
+    @Test
+    void aMigrationConvertsATableInItsBlock() {
+        run(
+                here,
+                "create table t (id serial primary key, n int unique)",
+                "insert into t (n) values (5)");
+        for (String end : List.of("rollback", "commit"))
+            run(
+                    here,
+                    "begin",
+                    "alter table t drop constraint t_n_key",
+                    "alter table t set (replication = multi_primary, shards = 1)",
+                    "insert into t (n) values (5)",
+                    "alter table t set (counters = n)",
+                    end);
+        apart("update t set n = n + 1", "update t set n = n + 1");
+        assertEverywhere("select n from t", "7 7");
+        assertFails("25001", "begin", TO_RAFT);
+    }
+
+    @Test
     void theWayBackWaitsForTheWritesOfANodeThatIsCutOff() {
         create("n serial", "");
         cut();

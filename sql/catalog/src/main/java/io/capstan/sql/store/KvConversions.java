@@ -2,6 +2,7 @@ package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableFence;
+import io.capstan.core.request.Expiry;
 import io.capstan.core.shard.KeyRange;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,11 @@ public interface KvConversions {
     /// The state of a row; a null `value` says that it is deleted.
     ///
     /// @param isFirst whether it is certain that no earlier state of the row was delivered
-    record Change(Bytes key, @Nullable Bytes value, boolean isFirst) {}
+    record Change(Bytes key, @Nullable Bytes value, boolean isFirst, Expiry expiry) {
+        public Change(Bytes key, @Nullable Bytes value, boolean isFirst) {
+            this(key, value, isFirst, Expiry.NONE);
+        }
+    }
 
     /// The rows of a range, and then their changes. Only the states of one row come in order.
     interface Changes extends AutoCloseable {

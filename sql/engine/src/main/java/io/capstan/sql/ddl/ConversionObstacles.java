@@ -13,6 +13,7 @@ import io.capstan.sql.store.Keyspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// What keeps a table from moving to another kind of keyspace, and what it gives up there.
 record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage target) {
@@ -28,6 +29,8 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
             if (table.declaredPrimaryKey().isEmpty()) all.add("it lacks a primary key");
             usersOfTransactions().forEach(each -> all.add(each + NEEDS_TRANSACTIONS));
         }
+        if (!target.keyspace().conditional() && keepsWholeRows() && !mergeOptions().isEmpty())
+            all.add("(" + mergeOptions() + ") needs rows that merge by column; RESET removes it");
         if (table.storage().isDirectory()
                 && edit.database()
                         .store()
@@ -98,11 +101,33 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                 warn(
                         named("the arrays in", table.column(column).name())
                                 + " lose their order and their duplicates");
-        if (hasTtl(target)) warn("its rows expire as if they were written now");
-        else if (hasTtl(table.storage())) warn("its rows no longer expire");
+        if (!to.hasCells() && !mergeOptions().isEmpty())
+            warn(
+                    "it loses ("
+                            + mergeOptions()
+                            + "); name that again if you convert it back, or concurrent updates will undo each other");
+        if (from.hasCells() && keepsWholeRows())
+            warn(
+                    "it will keep whole rows, so a transaction can write only one, and updates of different columns can undo each other");
+        if (hasTtl(target) && !TableConversion.isOnline(edit, table))
+            warn("its rows expire as if they were written now");
+        if (!hasTtl(target) && hasTtl(table.storage())) warn("its rows no longer expire");
         if (from.ordered() && !to.ordered())
             warn(
                     "its rows are no longer stored in order, so a query for a range of keys reads all of them");
+    }
+
+    private boolean keepsWholeRows() {
+        return !target.keyspace().transactional() && !target.keyspace().hasCells();
+    }
+
+    /// The present counters and sets, as in SQL.
+    private String mergeOptions() {
+        return table.storage().options().stream()
+                .map(option -> option.split("=", 2))
+                .filter(parts -> MergedColumns.isOption(parts[0]))
+                .map(parts -> parts[0] + " = '" + parts[1].replace("'", "''") + "'")
+                .collect(Collectors.joining(", "));
     }
 
     private static boolean hasTtl(TableStorage storage) {

@@ -12,6 +12,7 @@ import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableDefinition;
@@ -110,6 +111,7 @@ record PolicyAlteration(SchemaEdit edit) {
                     new ConversionTarget(
                             edit, table, presentOptions(storage, from), asMap(written));
             if (target.isNeeded()) {
+                if (!TableConversion.canRewrite(edit, table)) requireNoBlock(table);
                 TableConversion.run(
                         edit,
                         table,
@@ -126,6 +128,18 @@ record PolicyAlteration(SchemaEdit edit) {
             throw SqlException.unsupported("a counter or set in a key-value table");
         }
         alterWithinKind(table, written, withoutDirectory(table, given), from);
+    }
+
+    private void requireNoBlock(TableDefinition table) {
+        if (edit.context().transaction().isInBlock())
+            throw new SqlException(
+                            SqlState.ACTIVE_SQL_TRANSACTION,
+                            "ALTER TABLE cannot run inside a transaction block")
+                    .withDetail(
+                            "This change of \""
+                                    + table.name()
+                                    + "\" takes effect on all nodes before a commit.")
+                    .withHint("Run it outside BEGIN; mark a migration as not atomic.");
     }
 
     /// With what `capstan table alter` has changed. Fewer replicas than the default only mean that
@@ -156,6 +170,7 @@ record PolicyAlteration(SchemaEdit edit) {
                         .change(oldPlacement);
         Keyspace keyspace = storage.keyspace();
         if (!shares) {
+            requireNoBlock(table);
             alterOnline(name, changes);
             accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
         } else if (!to.equals(from) || !named.isEmpty()) {

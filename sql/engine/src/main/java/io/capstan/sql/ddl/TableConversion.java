@@ -13,6 +13,7 @@ import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.TableSwitch;
 import io.capstan.sql.table.write.CommandProgress;
 import io.capstan.sql.table.write.RowCopier;
@@ -70,7 +71,7 @@ final class TableConversion {
     /// Gives the table the keyspace and the options of `storage`.
     static void run(SchemaEdit edit, TableDefinition table, TableStorage storage) {
         edit.requireNoDeferredChecks(table, "ALTER TABLE");
-        if (!edit.context().transaction().schema().isUntouched(table)) {
+        if (!isOnline(edit, table)) {
             rewrite(edit, table, storage);
             return;
         }
@@ -87,9 +88,20 @@ final class TableConversion {
                                 new TableConversion(edit, table, target)::convert);
     }
 
-    /// No feed has what earlier statements of the same message have done.
+    /// No feed has what earlier statements have done, and a block may keep an older snapshot.
+    static boolean isOnline(SchemaEdit edit, TableDefinition table) {
+        SqlTransaction transaction = edit.context().transaction();
+        return !transaction.isInBlock() && transaction.schema().isUntouched(table);
+    }
+
+    /// Whether a transaction can keep all other writers away until it ends.
+    static boolean canRewrite(SchemaEdit edit, TableDefinition table) {
+        return table.storage().keyspace().transactional()
+                || (table.hasCells() && edit.change().hasCreated(table.storage().id()));
+    }
+
     private static void rewrite(SchemaEdit edit, TableDefinition table, TableStorage storage) {
-        if (!table.storage().keyspace().transactional())
+        if (!canRewrite(edit, table))
             throw SqlErrors.of(
                             SqlState.ACTIVE_SQL_TRANSACTION,
                             "cannot convert table \"%s\" in a transaction that has used it",

@@ -168,7 +168,9 @@ record StatementPlanner(
     private StatementResult changeSchema(Ddl ddl) {
         SessionContext context = session.context();
         context.requireReadWrite(DdlStatements.command(ddl));
-        if (!DdlStatements.isTransactional(ddl, context.database().store().protocols()))
+        // PolicyAlteration decides by the table.
+        if (!(ddl instanceof Ddl.AlterTable)
+                && !DdlStatements.isTransactional(ddl, context.database().store().protocols()))
             context.state().requireNoBlock(DdlStatements.command(ddl));
         String tag = DdlStatements.run(ddl, context, context.access(), context.settings()::notice);
         if (Revocations.include(ddl)) context.state().noteRevocation();

@@ -206,7 +206,7 @@ public final class SqlTransaction {
         return available != null && !available.held().all().isEmpty();
     }
 
-    boolean isInBlock() {
+    public boolean isInBlock() {
         return inBlock;
     }
 

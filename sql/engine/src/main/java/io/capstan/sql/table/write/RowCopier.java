@@ -92,7 +92,7 @@ public final class RowCopier {
         if (value != null && sourceCells.isPresent())
             value = sourceCells.get().row(Cells.decode(value));
         if (value != null && VersionCopy.isCopy(key, value)) return Optional.empty();
-        return Optional.of(new Change(key, value, stored.isFirst()));
+        return Optional.of(new Change(key, value, stored.isFirst(), stored.expiry()));
     }
 
     /// Index entries of earlier states stay; readers of cells verify each entry.
@@ -135,7 +135,7 @@ public final class RowCopier {
                 removed.add(targetKey(row));
                 continue;
             }
-            ingest.put(storedKey(targetKey(row)), row.value());
+            ingest.put(storedKey(targetKey(row)), row.value(), row.expiry());
             for (BoundIndex.Entry entry : entriesOf(targetKey(row), row.value())) {
                 removed.remove(entry.key());
                 ingest.put(storedKey(entry.key()), entry.value());
