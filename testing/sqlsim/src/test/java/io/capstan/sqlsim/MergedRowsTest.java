@@ -60,6 +60,22 @@ class MergedRowsTest extends AvailableCases {
     }
 
     @Test
+    void addingAMemberCountsAlthoughItSeemedToBeThere() {
+        create("s numeric[]", ", sets = s", "insert into t values (1, '{1,2,3}')");
+        apart("update t set s = '{3.0}'", "update t set s = s || '{1}'");
+        assertEverywhere("select s::text from t", "{1,3.0}");
+    }
+
+    @Test
+    void theLaterUpsertHasAllItsValues() {
+        create("a int, b int, n int", ", counters = n", "insert into t values (1, 0, 0, 7)");
+        String upsert =
+                "insert into t select generate_series(1, 2), %s, 7 on conflict (id) do update set a = excluded.a, b = excluded.b, n = excluded.n";
+        apart(upsert.replace("%s", "1, 1"), upsert.replace("%s", "0, 2"));
+        assertEverywhere("select * from t order by id", "1|0|2|7 2|0|2|7");
+    }
+
+    @Test
     void aWriteSupersedesWhatItHasReadWhateverTheClocksSay() {
         run(
                 here,

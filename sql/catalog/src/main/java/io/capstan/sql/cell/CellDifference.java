@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +89,8 @@ final class CellDifference {
         var changed = new BitSet();
         for (TableColumn column : table.columns()) {
             Bytes old = format.field(before, column);
-            if (!row.has(column) || row.encoded(column).equals(old)) continue;
+            if (!row.has(column)
+                    || (row.encoded(column).equals(old) && addedAgain(column).isEmpty())) continue;
             if (merged.counters().contains(column.number()))
                 count(
                         column,
@@ -97,10 +100,19 @@ final class CellDifference {
             else if (merged.sets().contains(column.number())) changeSet(column, row.value(column));
             else changed.set(column.number());
         }
-        for (int column : edit.insisted()) if (!merged.contains(column)) changed.set(column);
+        for (RowEdit.CellName cell : edit.insisted())
+            if (!merged.contains(cell.column())) changed.set(cell.column());
         addTiedColumns(changed);
         for (TableColumn column : table.columns())
             if (changed.get(column.number())) assign(column, row.encoded(column));
+    }
+
+    private Set<Bytes> addedAgain(TableColumn column) {
+        Set<Bytes> members = new TreeSet<>();
+        for (RowEdit.CellName cell : edit.insisted())
+            if (cell.column() == column.number() && !cell.member().isEmpty())
+                members.add(cell.member());
+        return members;
     }
 
     private void addTiedColumns(BitSet changed) {
@@ -155,10 +167,17 @@ final class CellDifference {
         Bytes base = RowFields.encode(column.type(), set == null ? null : ArrayValue.EMPTY);
         if (isNew || !base.equals(format.base(before, column))) assign(column, base);
         SortedMap<Bytes, @Nullable Object> added = RowCells.members(column, set);
+        Set<Bytes> again = addedAgain(column);
         for (Cell old : RowCells.elements(before, column)) {
             if (!added.containsKey(old.element()))
                 cells.add(Cell.tombstone(column.number(), old.element(), old.timestamp()));
-            else if (!isNew) added.remove(old.element());
+            else if (!isNew
+                    && !again.contains(old.element())
+                    && old.value()
+                            .equals(
+                                    RowFields.encode(
+                                            column.type().element(), added.get(old.element()))))
+                added.remove(old.element());
         }
         for (Bytes key : added.keySet())
             cells.add(

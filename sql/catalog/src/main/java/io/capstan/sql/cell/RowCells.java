@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Converts between the rows of an available table and their cells.
@@ -133,12 +134,26 @@ public final class RowCells {
                     SqlState.ARRAY_SUBSCRIPT_ERROR,
                     "set \"%s\" cannot have several dimensions",
                     column.name());
-        for (Object member : array.elements()) {
-            var key = new WireWriter(16);
-            KeyEncoding.write(key, column.type().element(), member, false, false);
-            members.putIfAbsent(key.take(), member);
-        }
+        for (Object member : array.elements()) members.putIfAbsent(keyOf(column, member), member);
         return members;
+    }
+
+    /// The members that the array has twice, as `tags || 'x'` has if `x` was there.
+    public static List<RowEdit.CellName> repeatedMembers(TableColumn column, @Nullable Object set) {
+        if (!(set instanceof ArrayValue array)) return List.of();
+        List<RowEdit.CellName> repeated = new ArrayList<>();
+        var seen = new TreeSet<Bytes>();
+        for (Object member : array.elements()) {
+            Bytes key = keyOf(column, member);
+            if (!seen.add(key)) repeated.add(new RowEdit.CellName(column.number(), key));
+        }
+        return repeated;
+    }
+
+    private static Bytes keyOf(TableColumn column, @Nullable Object member) {
+        var key = new WireWriter(16);
+        KeyEncoding.write(key, column.type().element(), member, false, false);
+        return key.take();
     }
 
     /// What makes the edit take effect; empty if it changes nothing.

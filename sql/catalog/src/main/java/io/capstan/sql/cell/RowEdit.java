@@ -13,16 +13,19 @@ import org.jspecify.annotations.Nullable;
 /// @param row null if the row is deleted
 /// @param upserted the counters whose inserted values are increments, since a conflict would have
 ///   updated them
-/// @param insisted the columns that are written even if they keep their values
+/// @param insisted what is written even if it keeps its value
 public record RowEdit(
         Bytes key,
         Cells seen,
         @Nullable Bytes inserted,
         @Nullable Bytes row,
         List<Integer> upserted,
-        List<Integer> insisted) {
+        List<CellName> insisted) {
+    /// `member` is the key of a set's member, or empty for a whole column.
+    public record CellName(int column, Bytes member) {}
+
     /// After a further write, by a statement whose ON CONFLICT updates these columns.
-    public RowEdit with(@Nullable Bytes next, List<Integer> onConflict, List<Integer> assigned) {
+    public RowEdit with(@Nullable Bytes next, List<Integer> onConflict, List<CellName> assigned) {
         return row == null
                 ? new RowEdit(key, seen, next, next, onConflict, List.of())
                 : new RowEdit(

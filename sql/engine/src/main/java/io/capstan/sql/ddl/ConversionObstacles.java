@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.schema.TriggerDefinition;
@@ -106,6 +107,13 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                     "it loses ("
                             + mergeOptions()
                             + "); name that again if you convert it back, or concurrent updates will undo each other");
+        for (TableColumn column : table.columns())
+            if (to.hasCells()
+                    && MergedColumns.of(table).contains(column.number())
+                    && !MergedColumns.of(table.withStorage(target)).contains(column.number()))
+                warn(
+                        named("column", column.name())
+                                + " is no longer a counter or set, so its concurrent updates undo each other");
         if (from.hasCells() && keepsWholeRows())
             warn(
                     "it will keep whole rows, so a transaction can write only one, and updates of different columns can undo each other");

@@ -38,7 +38,7 @@ final class ChangePlan implements DmlPlan {
         this.set =
                 assignments.isEmpty()
                         ? null
-                        : new SetClause(destination, target.scope(), assignments);
+                        : new SetClause(destination, target.scope(), assignments, false);
     }
 
     @Override

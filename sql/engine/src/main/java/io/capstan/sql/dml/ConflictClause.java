@@ -64,7 +64,7 @@ final class ConflictClause {
                 throughView
                         ? scope.and("excluded", destination.relation())
                         : scope.and("excluded", target.stored().columns());
-        set = updates ? new SetClause(updated, both, clause.assignments()) : null;
+        set = updates ? new SetClause(updated, both, clause.assignments(), true) : null;
         condition = clause.where() == null ? null : both.condition(clause.where(), Clause.WHERE);
         mayLeak =
                 condition != null
@@ -91,7 +91,7 @@ final class ConflictClause {
             ((WriteContext) execution.context())
                     .transaction()
                     .availableWrites()
-                    .updateOnConflict(table, set.columns());
+                    .updateOnConflict(table, set.relativeColumns());
         return new Run(
                 execution,
                 (TableChanges) inserts,

@@ -39,7 +39,7 @@ final class MergeClause {
                         : scope.condition(syntax.condition(), Clause.MERGE_WHEN);
         set =
                 syntax.action() instanceof Dml.MergeAction.Update update
-                        ? new SetClause(destination, scope, update.assignments())
+                        ? new SetClause(destination, scope, update.assignments(), true)
                         : null;
         given =
                 syntax.action() instanceof Dml.MergeAction.Insert insert

@@ -46,7 +46,7 @@ final class AvailableRows implements RowStore {
     private final Map<Bytes, RowEdit> locked = new LinkedHashMap<>();
     private final LinkedHashMap<Bytes, RowEdit> recent = new LinkedHashMap<>();
     private long recentBytes;
-    final Map<Bytes, List<Integer>> insisted = new LinkedHashMap<>();
+    final Map<Bytes, List<RowEdit.CellName>> insisted = new LinkedHashMap<>();
     long lockedBytes;
     List<Integer> updatedOnConflict = List.of();
 

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.RowCells;
+import io.capstan.sql.cell.RowEdit;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.SqlCatalog;
@@ -72,9 +73,9 @@ public final class AvailableWrites {
         return rows;
     }
 
-    /// The next write of this row gives these columns cells, also if their values stay.
-    public void insistOn(TableDefinition table, Bytes key, List<Integer> columns) {
-        rows(table).insisted.put(key, columns);
+    /// The next write of this row includes these cells, also if their values stay.
+    public void insistOn(TableDefinition table, Bytes key, List<RowEdit.CellName> cells) {
+        rows(table).insisted.put(key, cells);
     }
 
     /// Of two concurrent upserts each may insert the row. Both count in the counters at these
