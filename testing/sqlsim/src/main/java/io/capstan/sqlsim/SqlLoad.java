@@ -18,8 +18,8 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
+import io.capstan.sqlsim.program.AvailableCarts;
 import io.capstan.sqlsim.program.Bank;
-import io.capstan.sqlsim.program.Carts;
 import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.sqlsim.program.EventLog;
 import io.capstan.sqlsim.program.FreshCounters;
@@ -139,7 +139,7 @@ final class SqlLoad implements ClientLoad {
                         case USUAL -> List.of();
                         case SESSIONS -> SessionPrograms.all();
                         case CONVERSIONS -> List.of(new ConvertedTables());
-                        case AVAILABLE -> List.of(new Votes(run), new Carts(run));
+                        case AVAILABLE -> List.of(new Votes(run), new AvailableCarts(run));
                         case LOCKS -> List.of(new KeptLocks());
                         case FRESH ->
                                 List.of(

@@ -10,7 +10,7 @@ import java.util.List;
 /// Laws
 /// 1. No reader meets a row that breaks NOT NULL or the CHECK over two columns.
 /// 2. Once the faults have healed, each index leads to exactly the rows.
-public record Carts(SqlRun run) implements Program {
+public record AvailableCarts(SqlRun run) implements Program {
     private static final int ROWS = 8;
     private static final int VALUES = 3;
     private static final List<String> WRITES =
