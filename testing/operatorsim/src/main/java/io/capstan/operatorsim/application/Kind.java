@@ -94,6 +94,9 @@ public record Kind(
                     sql(
                             "sql-quorum",
                             "WITH (replication = 'quorum', conflict = 'lww', shards = 2)"),
+                    sql(
+                            "sql-whole-rows",
+                            "WITH (replication = 'quorum', conflict = 'lww', conditional = 'on', shards = 2)"),
                     new Kind(
                             "sql-multi-primary",
                             "raft",
