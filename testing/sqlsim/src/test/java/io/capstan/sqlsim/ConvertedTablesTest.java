@@ -173,21 +173,33 @@ class ConvertedTablesTest extends AvailableCases {
 
     @Test
     void soDoesOneThatTheSameMessageHasCreated() {
+        sendMessage(
+                "create table t (id int primary key, n int); create index on t (n); insert into t values (1, 5); alter table t set (replication = quorum); insert into t values (2, 5)");
+        assertEverywhere("select count(*) from t where n = 5", "2");
+    }
+
+    @Test
+    void oneMessageConvertsATableChangesItAndConvertsItBack() {
+        create("n int", "", "insert into t values (1, 5)");
+        sendMessage(
+                TO_RAFT
+                        + "; update t set n = 6; alter table t alter n type text; insert into t values (2, 'x'); alter table t set (replication = quorum)");
+        run(there, "insert into t values (3, 'y')");
+        assertEverywhere("select n from t order by id", "6 x y");
+    }
+
+    private void sendMessage(String statements) {
         on(
                 here.process(),
                 () -> {
                     SqlSession session =
                             here.process().open("capstan", new SilentClient(() -> false));
-                    for (var statement :
-                            session.parse(
-                                    "create table t (id int primary key, n int); create index on t (n); insert into t values (1, 5); alter table t set (replication = quorum); insert into t values (2, 5)")) {
+                    for (var statement : session.parse(statements)) {
                         var _ = statement.prepareOnce().bind(new Object[0]).next();
                     }
                     session.sync();
                     return true;
                 });
-
-        assertEverywhere("select count(*) from t where n = 5", "2");
     }
 
     @Override

@@ -120,6 +120,12 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
         if (hasTtl(target) && !TableConversion.isOnline(edit, table))
             warn("its rows expire as if they were written now");
         if (!hasTtl(target) && hasTtl(table.storage())) warn("its rows no longer expire");
+        if (to.transactional()
+                && !to.ordered()
+                && from.forIndexes().ordered()
+                && table.indexes().stream().anyMatch(index -> !index.isUnique()))
+            warn(
+                    "it is hashed, so queries use only its unique indexes; SET (partitioning = 'range') lets them use all");
         if (from.ordered() && !to.ordered())
             warn(
                     "its rows are no longer stored in order, so a query for a range of keys reads all of them");

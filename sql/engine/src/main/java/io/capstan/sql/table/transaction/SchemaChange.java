@@ -120,6 +120,8 @@ public final class SchemaChange {
         }
         int oid = table.oid();
         if (base.entry(oid).isEmpty() || fencedOids.contains(oid)) return;
+        // This transaction has converted the table, and its TableSwitch keeps the writers away.
+        if (!base.table(oid).storage().keyspace().transactional()) return;
         locks.lock(base.table(oid), TableLockMode.EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE);
         afterTableLock.run();
         locks.fences().set(TableVersionRow.of(base.table(oid)), TableLockMode.EXCLUSIVE);

@@ -438,7 +438,8 @@ public final class SqlTransaction {
         if (readsThePast) throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
         if (!TableVersionRow.existsFor(table)
                 || !(schema.committed().entry(table.oid()).orElse(null)
-                        instanceof TableDefinition stored)) return;
+                        instanceof TableDefinition stored)
+                || !TableVersionRow.existsFor(stored)) return;
         schema.dependOn(stored);
         if (!tableLocks.areInPartitions(stored)) protect(stored, Bytes.EMPTY);
     }
@@ -448,8 +449,8 @@ public final class SqlTransaction {
     void dependOnKey(TableDefinition table, Bytes key) {
         if (!tableLocks.areInPartitions(table)) return;
         local.visit(table, key);
-        if (schema.committed().entry(table.oid()).orElse(null) instanceof TableDefinition stored)
-            protect(stored, key);
+        if (schema.committed().entry(table.oid()).orElse(null) instanceof TableDefinition stored
+                && TableVersionRow.existsFor(stored)) protect(stored, key);
     }
 
     private void protect(TableDefinition stored, Bytes key) {
