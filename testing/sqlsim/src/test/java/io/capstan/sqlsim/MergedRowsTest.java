@@ -2,10 +2,36 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Query;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// What becomes of concurrent writes to one row of an available table.
 class MergedRowsTest extends AvailableCases {
+    private boolean hasScanned;
+
+    @Override
+    void sentBySql(Operation operation) {
+        hasScanned |= operation instanceof Query.Scan;
+    }
+
+    @Test
+    void anIndexFindsARowThatChangesDuringTheScan() {
+        create("a int", "", "create index on t (a)", "insert into t values (1, 1)");
+        String query = "select a from t where a between 1 and 5";
+        run(here, query);
+        hasScanned = false;
+        List<List<String>> found = new ArrayList<>();
+        here.process().startThread(0, () -> found.addAll(here.execute(query).rows()), () -> {});
+        world.runUntil(() -> hasScanned, SECOND_NANOS);
+        here.process().pause(SECOND_NANOS / 2);
+        run(there, "update t set a = 2 where id = 1");
+        pass(2);
+        assertThat(found).containsExactly(List.of("2"));
+    }
+
     @Test
     void onlyChangedColumnsAndThoseTiedToThemAreWritten() {
         create(

@@ -149,14 +149,12 @@ final class AvailableRows implements RowStore {
             Cell pointer = RowCells.marker(Cells.decode(entry.value()));
             if (pointer != null) rowKeys.put(entry.key(), rowKey(table, pointer.value()));
         }
-        Iterator<RowEdit> rows = find(List.copyOf(rowKeys.values())).iterator();
-        List<KvPage.Entry> confirmed = new ArrayList<>();
-        for (Bytes key : rowKeys.keySet()) {
-            RowEdit row = rows.next();
-            if (index.keys(row.key(), row.row()).contains(key))
-                confirmed.add(new KvPage.Entry(key, CellIndex.pointer(row.key())));
-        }
-        return new KvPage(confirmed, page.continuation());
+        // A row may have moved within the page since its entry was read.
+        SortedMap<Bytes, Bytes> pointers = new TreeMap<>();
+        for (RowEdit row : find(rowKeys.values().stream().distinct().toList()))
+            for (Bytes key : index.keys(row.key(), row.row()))
+                pointers.put(key, CellIndex.pointer(row.key()));
+        return replacing(page, scan, pointers);
     }
 
     /// A page of an index as it would be if these rows had their `earlier` values.
@@ -170,6 +168,10 @@ final class AvailableRows implements RowStore {
         for (Bytes row : earlier.keySet())
             for (Bytes key : index.keys(row, earlier.get(row)))
                 pointers.put(key, CellIndex.pointer(row));
+        return replacing(page, scan, pointers);
+    }
+
+    private static KvPage replacing(KvPage page, KvScan scan, SortedMap<Bytes, Bytes> pointers) {
         return new KvPage(
                 within(pointers, scan, page, true).entrySet().stream()
                         .map(entry -> new KvPage.Entry(entry.getKey(), entry.getValue()))
