@@ -299,6 +299,15 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
     }
 
     @Test
+    void aTransactionPlansADefinitionOnceForEachOwner() {
+        run(connection, "CREATE USER bob", "GRANT ALL ON orders TO bob", "CREATE USER ann");
+        run(connection, "BEGIN", "SET ROLE bob", startInSql("a", "{\"id\": 1}"));
+        run(connect(2), "REVOKE ALL ON orders FROM bob");
+        run(connection, startInSql("b", "{\"id\": 2}"), "SET ROLE ann");
+        assertThatThrownBy(() -> run(connection, startInSql("c", "{\"id\": 3}"))).hasMessageContaining("permission denied");
+    }
+
+    @Test
     void sqlRefusesMistakesAndShowsOnlyOwnSagas() {
         run(connection, startInSql("a", "{\"id\": 1}"), "CREATE ROLE bob LOGIN");
         assertThatThrownBy(() -> run(connection, startInSql("a", "{\"id\": 2}")))

@@ -78,10 +78,10 @@ public final class SagaEngine implements AutoCloseable {
             String owner,
             String id,
             SagaDefinition definition,
-            SagaValue.Fields input) {
+            SagaValue.Fields input, boolean plansSql) {
         var plan = new SagaPlan(id, runner.runtime().randomLong(), owner, definition, input);
         requireRoom();
-        check(owner, id, definition, input);
+        check(plan, plansSql);
         table.createUnlessExists();
         StoredSaga saga =
                 SagaStore.createIn(
@@ -114,9 +114,12 @@ public final class SagaEngine implements AutoCloseable {
     /// Throws what [#run] would about the definition and its input, and changes nothing. A saga
     /// that exists is not checked again.
     public void check(String owner, String id, SagaDefinition definition, SagaValue.Fields input) {
-        var plan = new SagaPlan(id, 0, owner, definition, input);
+        check(new SagaPlan(id, 0, owner, definition, input), true);
+    }
+
+    private void check(SagaPlan plan, boolean plansSql) {
         requireValid(plan);
-        if (find(id).isEmpty()) runner.steps().check(plan);
+        if (find(plan.id()).isEmpty()) runner.steps().check(plan, plansSql);
     }
 
     private static void requireValid(SagaPlan plan) {
@@ -129,7 +132,7 @@ public final class SagaEngine implements AutoCloseable {
 
     private StoredSaga create(SagaPlan plan) {
         requireRoom();
-        runner.steps().check(plan);
+        runner.steps().check(plan, true);
         table.createUnlessExists();
         StoredSaga saga =
                 runner.store().create(new StoredSaga(plan, runner.firstRecord(plan, runner.id())));

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 /// Lets SQL start and show the engine's sagas.
 public record SagasForSql(SagaEngine engine) implements SqlSagas {
     @Override
-    public Runnable start(Start saga, KvTransaction transaction) {
+    public Runnable start(Start saga, KvTransaction transaction, boolean plansSql) {
         if (saga.definition().length() + (long) saga.input().length() > SagaFile.MAX_BYTES)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
@@ -42,7 +42,7 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
             SagaValue.Fields input = file.input(given);
             return call(() ->
                     engine.runAtCommit(
-                            transaction, saga.owner(), saga.id(), file.definition(), input));
+                            transaction, saga.owner(), saga.id(), file.definition(), input, plansSql));
         } catch (MalformedFileException mistake) {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE,

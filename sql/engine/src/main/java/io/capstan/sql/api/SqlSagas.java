@@ -25,8 +25,8 @@ public interface SqlSagas {
 
     /// Checks the saga, and stores it in the transaction unless it exists. Returns what makes it
     /// run without delay after the commit; that does not wait, and does nothing if the writes were
-    /// undone.
-    Runnable start(Start saga, KvTransaction transaction);
+    /// undone. The check includes its statements only if it `plansSql`.
+    Runnable start(Start saga, KvTransaction transaction, boolean plansSql);
 
     Optional<Saga> find(String id);
 

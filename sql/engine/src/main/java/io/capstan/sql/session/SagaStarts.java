@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import java.util.List;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.error.SqlErrors;
@@ -19,6 +20,9 @@ final class SagaStarts {
     private static final int MAX_SAGAS = 1_000;
 
     private final Map<String, Runnable> afterCommit = new TreeMap<>();
+
+    /// The owner and definition of the last saga. A trigger repeats them for each row.
+    private List<String> planned = List.of();
 
     /// A strict function would start nothing for a NULL, and let the transaction commit.
     static void register(FunctionRegistry registry) {
@@ -51,12 +55,14 @@ final class SagaStarts {
                         id,
                         call.text(1),
                         call.has(2) ? call.formatted(2) : "{}");
+        List<String> wanted = List.of(saga.owner(), saga.definition());
         afterCommit.put(
                 id,
                 SessionFunctions.values(call)
                         .sagas()
                         .orElseThrow(() -> SqlException.unsupported("a saga without a cluster"))
-                        .start(saga, context.transaction().storeForOtherWrites()));
+                        .start(saga, context.transaction().storeForOtherWrites(), !wanted.equals(planned)));
+        planned = wanted;
         context.access().audit("start saga " + id);
         return id;
     }
@@ -64,5 +70,6 @@ final class SagaStarts {
     void endTransaction(boolean committed) {
         if (committed) afterCommit.values().forEach(Runnable::run);
         afterCommit.clear();
+        planned = List.of();
     }
 }

@@ -133,16 +133,16 @@ public final class StepRunner {
     }
 
     /// Throws a `CapstanException` if an action or a compensation could not run now. It changes
-    /// nothing.
-    public void check(SagaPlan plan) {
+    /// nothing. `plansSql` costs a session for each SQL step.
+    public void check(SagaPlan plan, boolean plansSql) {
         for (int step = 0; step < plan.definition().steps().size(); step++) {
-            check(plan, step, Attempt.Task.ACTION);
+            check(plan, step, Attempt.Task.ACTION, plansSql);
             if (plan.step(step).compensation().isPresent())
-                check(plan, step, Attempt.Task.COMPENSATION);
+                check(plan, step, Attempt.Task.COMPENSATION, plansSql);
         }
     }
 
-    private void check(SagaPlan plan, int step, Attempt.Task task) {
+    private void check(SagaPlan plan, int step, Attempt.Task task, boolean plansSql) {
         SagaValue.Fields none = SagaValue.Fields.NONE;
         try {
             check(
@@ -154,7 +154,7 @@ public final class StepRunner {
                             none,
                             false,
                             false,
-                            Optional.empty()));
+                            Optional.empty()), plansSql);
         } catch (StepFailure | InvalidSagaException failure) {
             boolean isTemporary =
                     failure instanceof StepFailure it && it.outcome().kind() == Kind.FAILED;
@@ -167,7 +167,7 @@ public final class StepRunner {
         }
     }
 
-    private void check(Attempt attempt) {
+    private void check(Attempt attempt, boolean plansSql) {
         var values = new Values(attempt.plan(), attempt.step(), attempt.results());
         List<Template.Reference> references = attempt.action().references();
         references.stream().filter(Template.Reference::isInput).forEach(values::find);
@@ -182,7 +182,7 @@ public final class StepRunner {
             }
             case SagaAction.Sql statements -> {
                 try {
-                    sql.check(owner, statements, TRANSACTION_TIME);
+                    if (plansSql) sql.check(owner, statements, TRANSACTION_TIME);
                 } catch (OutOfMemoryError | StackOverflowError error) {
                     throw StepFailure.denied(exhaustion(error));
                 }
