@@ -109,6 +109,28 @@ class ReadLevelsTest extends RegionCases {
     }
 
     @Test
+    void aRoutineDoesNotCopyOldRowsIntoAnAvailableTable() {
+        run(
+                central,
+                "create table carts (id int primary key) with (replication = 'multi_primary', shards = 1)",
+                "create table checked (id int primary key) with (replication = 'multi_primary', shards = 1)",
+                "create function guard() returns trigger language plpgsql as 'begin perform from orders; return new; end'",
+                "create trigger guard before insert on checked for each row execute function guard()",
+                "create function runs(s text) returns int language plpgsql as 'begin execute s; return 1; end'");
+        pass(1);
+        changeBehindItsBack();
+        run(
+                app,
+                "set capstan.consistency = eventual",
+                "select runs('insert into carts values (7)') from prices");
+        for (String write :
+                List.of("insert into carts select n from orders", "insert into checked values (1)"))
+            assertThat(failure(app, "select runs('" + write + "') from prices"))
+                    .as(write)
+                    .startsWith("57P03");
+    }
+
+    @Test
     void aBlockGoesOnAtTheLeadersAfterAFallback() {
         assertReadsOldRow(
                 "linearizable",

@@ -304,7 +304,8 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
         run(connection, "BEGIN", "SET ROLE bob", startInSql("a", "{\"id\": 1}"));
         run(connect(2), "REVOKE ALL ON orders FROM bob");
         run(connection, startInSql("b", "{\"id\": 2}"), "SET ROLE ann");
-        assertThatThrownBy(() -> run(connection, startInSql("c", "{\"id\": 3}"))).hasMessageContaining("permission denied");
+        assertThatThrownBy(() -> run(connection, startInSql("c", "{\"id\": 3}")))
+                .hasMessageContaining("permission denied");
     }
 
     @Test

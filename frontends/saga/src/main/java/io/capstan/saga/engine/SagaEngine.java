@@ -78,7 +78,8 @@ public final class SagaEngine implements AutoCloseable {
             String owner,
             String id,
             SagaDefinition definition,
-            SagaValue.Fields input, boolean plansSql) {
+            SagaValue.Fields input,
+            boolean plansSql) {
         var plan = new SagaPlan(id, runner.runtime().randomLong(), owner, definition, input);
         requireRoom();
         check(plan, plansSql);

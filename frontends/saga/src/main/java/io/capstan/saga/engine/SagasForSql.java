@@ -42,7 +42,12 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
             SagaValue.Fields input = file.input(given);
             return call(() ->
                     engine.runAtCommit(
-                            transaction, saga.owner(), saga.id(), file.definition(), input, plansSql));
+                            transaction,
+                            saga.owner(),
+                            saga.id(),
+                            file.definition(),
+                            input,
+                            plansSql));
         } catch (MalformedFileException mistake) {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE,

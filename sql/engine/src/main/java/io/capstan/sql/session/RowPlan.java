@@ -228,6 +228,7 @@ final class RowPlan implements Plan {
             context.transaction()
                     .levels()
                     .chooseRoute(tables(), !callsRoutines() && !bound.isVolatile());
+        if (!onlyReads()) context.transaction().levels().beginWrite(tables(), callsRoutines());
         context.transaction().local().announce(callsRoutines());
         for (TableDefinition table : tables()) context.transaction().announce(table);
         for (int oid : bound.namedOids()) context.access().requireUsageFor(oid);

@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import java.util.List;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.error.SqlErrors;
@@ -10,6 +9,7 @@ import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.FunctionRegistry;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -61,7 +61,10 @@ final class SagaStarts {
                 SessionFunctions.values(call)
                         .sagas()
                         .orElseThrow(() -> SqlException.unsupported("a saga without a cluster"))
-                        .start(saga, context.transaction().storeForOtherWrites(), !wanted.equals(planned)));
+                        .start(
+                                saga,
+                                context.transaction().storeForOtherWrites(),
+                                !wanted.equals(planned)));
         planned = wanted;
         context.access().audit("start saga " + id);
         return id;

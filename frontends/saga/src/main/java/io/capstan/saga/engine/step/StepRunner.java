@@ -154,7 +154,8 @@ public final class StepRunner {
                             none,
                             false,
                             false,
-                            Optional.empty()), plansSql);
+                            Optional.empty()),
+                    plansSql);
         } catch (StepFailure | InvalidSagaException failure) {
             boolean isTemporary =
                     failure instanceof StepFailure it && it.outcome().kind() == Kind.FAILED;

@@ -291,6 +291,13 @@ public final class ReadLevels {
                                 1000 * Math.max(0, database.unixMicros() - startMicros)));
     }
 
+    /// Also a write to a table without transactions reads the others only at their leaders.
+    public void beginWrite(List<TableDefinition> tables, boolean callsRoutines) {
+        if (attempt != null
+                && (callsRoutines || tables.stream().anyMatch(ReadLevels::hasSnapshots)))
+            requireSnapshot();
+    }
+
     /// A routine of the query is about to write or lock, so the query starts again at the leaders.
     void requireSnapshot() {
         if (attempt != null) throw ReplicaRows.refusalOfWrite();

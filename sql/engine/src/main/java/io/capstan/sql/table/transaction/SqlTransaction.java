@@ -569,6 +569,7 @@ public final class SqlTransaction {
 
     /// For locks and writes of rows that belong to no SQL table.
     public KvTransaction storeForOtherWrites() {
+        levels.requireSnapshot();
         quorumWrites.noteOtherWrites();
         dependencies.noteRowLock();
         return store;
