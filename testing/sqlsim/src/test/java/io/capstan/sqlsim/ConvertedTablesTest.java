@@ -1,6 +1,7 @@
 package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.catalog.TableFence;
 import io.capstan.core.request.Command;
@@ -10,6 +11,7 @@ import io.capstan.core.request.TransactionQuery;
 import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlSession;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +88,20 @@ class ConvertedTablesTest extends AvailableCases {
         assertEverywhere("select id from t order by id", "1 2");
         pass(9);
         assertEverywhere("select id from t", "1");
+    }
+
+    @Test
+    void theCommandLineLeavesConversionsToSql() {
+        create("n int", "");
+        String name = "sql.capstan.table_" + rows(here, "select 't'::regclass::oid");
+        assertThatThrownBy(() ->
+                        on(
+                                here.process(),
+                                () -> {
+                                    here.process().client().alterTable(name, Map.of("ttl", "1h"));
+                                    return true;
+                                }))
+                .hasMessageContaining("ALTER TABLE");
     }
 
     @Test

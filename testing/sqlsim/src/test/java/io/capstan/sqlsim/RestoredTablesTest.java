@@ -1,10 +1,13 @@
 package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.backup.cluster.CurrentRows;
 import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.cluster.TableWriter;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
@@ -12,6 +15,7 @@ import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
+import io.capstan.backup.row.RowCursor;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClusterJobs;
@@ -100,6 +104,28 @@ class RestoredTablesTest extends SimulatedSqlCases {
             client.runtime().sleep(Duration.ofSeconds(9));
             assertThat(client.table("t").get(OTHER)).isEmpty();
             assertThat(client.table("t").get(KEY)).isPresent();
+        });
+    }
+
+    @Test
+    void aRestoreOfCellsWaitsForSlowNodes() {
+        run(
+                connect(2),
+                "create table t (id int primary key) with (replication = quorum, shards = 1)",
+                "insert into t values (1)");
+        with(client -> {
+            Table table =
+                    client.table(
+                            client.tables().stream()
+                                    .filter(each -> each.name().contains("table_"))
+                                    .findFirst()
+                                    .orElseThrow()
+                                    .name());
+            var writer = new TableWriter(client, table, Optional.empty());
+            RowCursor.empty().compareWith(new CurrentRows(client, table).read(), writer::replace);
+            for (int place = 1; place <= 3; place++) world.node(place).pause(0, 15 * SECOND_NANOS);
+            client.runtime().sleep(Duration.ofSeconds(1));
+            assertThatCode(writer::flush).doesNotThrowAnyException();
         });
     }
 

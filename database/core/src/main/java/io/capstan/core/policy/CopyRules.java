@@ -23,6 +23,7 @@ public record CopyRules(ProtocolRegistry protocols, String table, TablePolicy fr
     /// Whether the table cannot get these options where it is.
     public boolean needsCopy(Map<String, String> changes) {
         if (protocols.alter(from, changes) instanceof PolicyCheck.Accepted) return false;
+        if (hasSqlCells() && needsWholeRows(changes)) return true;
         return AlterRules.changesFixedOption(protocols, from, changes)
                 || protocols.check(options(changes)) instanceof PolicyCheck.Accepted;
     }
@@ -37,7 +38,21 @@ public record CopyRules(ProtocolRegistry protocols, String table, TablePolicy fr
                                 .result(List.of(new TreeMap<String, String>())));
     }
 
+    private boolean hasSqlCells() {
+        return table.startsWith(SQL_PREFIX) && conflictOf(from) == ConflictRule.CELLS;
+    }
+
+    private boolean needsWholeRows(Map<String, String> changes) {
+        Map<String, String> options = options(changes);
+        options.put("conflict", "lww");
+        options.put("partitioning", "hash");
+        return protocols.check(options) instanceof PolicyCheck.Accepted;
+    }
+
     private Optional<String> lostState() {
+        if (hasSqlCells())
+            return Optional.of(
+                    "only SQL can copy rows that merge by column; convert the SQL table with ALTER TABLE ... SET (...)");
         return switch (conflictOf(from)) {
             case LWW -> Optional.empty();
             case SIBLINGS ->

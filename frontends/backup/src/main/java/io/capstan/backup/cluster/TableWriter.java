@@ -17,11 +17,15 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.kernel.cell.RowRoom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /// Makes rows of a table equal to saved ones.
 public final class TableWriter {
+
+    /// A restore of cells that fails begins its table again, so their blocks wait for a slow node.
+    private static final Duration CELLS_DEADLINE = Duration.ofMinutes(1);
 
     private final Table table;
     private final CurrentRows currentRows;
@@ -52,10 +56,11 @@ public final class TableWriter {
                         : Bytes.EMPTY;
         boolean hasTtl = table.policy().quorum().filter(its -> !its.ttl().isZero()).isPresent();
         never = hasTtl ? new Expiry.At(HybridTime.MAX) : Expiry.NONE;
+        Table target = hasCells ? table.withDeadline(CELLS_DEADLINE) : table;
         BlockWriter.Sender sender =
                 database.isPresent() && table.policy().has(Trait.TRANSACTIONS)
                         ? rows -> database.get().write(table, rows)
-                        : rows -> table.command(Requests.operation(List.of(), rows));
+                        : rows -> target.command(Requests.operation(List.of(), rows));
         blocks = new BlockWriter(client, table, sender, () -> {});
     }
 
