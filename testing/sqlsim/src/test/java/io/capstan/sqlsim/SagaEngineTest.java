@@ -324,5 +324,8 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
                                 connection,
                                 "SELECT 1 FROM capstan_sagas UNION ALL SELECT 1 FROM capstan_saga('a')"))
                 .isEmpty();
+        run(connection, "RESET ROLE", "CREATE ROLE staff", "SET ROLE staff");
+        assertThatThrownBy(() -> run(connection, startInSql("b", "{}")))
+                .hasMessageContaining("cannot own a saga");
     }
 }

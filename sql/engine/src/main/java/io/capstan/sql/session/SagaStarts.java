@@ -1,6 +1,8 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.format.Feature;
+import io.capstan.sql.access.RoleGraph;
+import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -47,6 +49,7 @@ final class SagaStarts {
                     MAX_SAGAS);
         context.requireReadWrite("capstan_start_saga()");
         context.requireUnrestricted("start a saga");
+        requireLogin(context.access());
         context.database().store().require(Feature.SAGAS, "a saga");
         var saga =
                 new SqlSagas.Start(
@@ -68,6 +71,16 @@ final class SagaStarts {
         planned = wanted;
         context.access().audit("start saga " + id);
         return id;
+    }
+
+    /// Its steps would have no rights.
+    private static void requireLogin(SessionAccess access) {
+        String owner = access.identity().role();
+        if (!owner.equals(RoleGraph.FIRST)
+                && access.roles().graph().exists(owner)
+                && !access.roles().graph().canLogIn(owner))
+            throw access.denial(
+                    "role \"" + access.user() + "\" cannot own a saga, because it cannot log in");
     }
 
     void endTransaction(boolean committed) {
