@@ -13,6 +13,7 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.RequestLimits;
 import io.capstan.core.request.Row;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireWriter;
@@ -48,6 +49,10 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
         implements BatchLog.Store<CellBatches.Entry> {
     /// A batch that takes longer to stage is refused. After twice as long its records are removed.
     private static final Duration MAX_STAGING = Duration.ofMinutes(5);
+
+    /// A record must hold the row, its key and a header.
+    private static final int MAX_ROW_BYTES =
+            RequestLimits.MAX_VALUE_BYTES - 2 * RequestLimits.MAX_KEY_BYTES;
 
     private static final int SUFFIX_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
@@ -88,6 +93,14 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
     }
 
     private List<RecordedWrites> records(List<ShardRows> writes) {
+        if (writes.stream()
+                .flatMap(write -> write.rows().stream())
+                .anyMatch(row -> row.value().length() > MAX_ROW_BYTES))
+            throw new KvException(
+                    KvException.Kind.TOO_LARGE,
+                    "a row of over "
+                            + MAX_ROW_BYTES
+                            + " bytes must be the only write of its transaction");
         List<Part> parts =
                 writes.stream()
                         .map(write ->

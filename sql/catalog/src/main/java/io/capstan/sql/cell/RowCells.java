@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 /// | a counter | its inserted value in that form, and an element for each total |
 /// | a set | NULL or the empty array in that form, and an element for each member |
 public final class RowCells {
-    /// The most that one write gives a row, so that it fits into a record of the batch log.
-    private static final int MAX_WRITE_BYTES =
-            RequestLimits.MAX_VALUE_BYTES - 2 * RequestLimits.MAX_KEY_BYTES;
 
     private final TableDefinition table;
     private final MergedColumns merged;
@@ -162,12 +159,12 @@ public final class RowCells {
         Cells cells = difference.cells();
         if (cells.isEmpty()) return Optional.empty();
         int bytes = cells.encode().length();
-        if (bytes > MAX_WRITE_BYTES)
+        if (bytes > RequestLimits.MAX_VALUE_BYTES)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "row is too big: size %s, maximum size %s",
                     bytes,
-                    MAX_WRITE_BYTES);
+                    RequestLimits.MAX_VALUE_BYTES);
         List<Mutation.Put> added = new ArrayList<>();
         List<Mutation.Put> removed = new ArrayList<>();
         for (CellIndex index : indexes) {
