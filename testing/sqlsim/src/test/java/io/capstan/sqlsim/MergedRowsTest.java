@@ -93,6 +93,15 @@ class MergedRowsTest extends AvailableCases {
     }
 
     @Test
+    void anUpsertOutlivesAnEarlierDeletionThatItHasNotSeen() {
+        create("a int", "", "insert into t values (1, 0), (2, 5)");
+        apart(
+                "delete from t",
+                "insert into t values (1, 5), (2, 5) on conflict (id) do update set a = excluded.a");
+        assertEverywhere("select * from t order by id", "1|5 2|5");
+    }
+
+    @Test
     void theLaterUpsertHasAllItsValues() {
         create("a int, b int, n int", ", counters = n", "insert into t values (1, 0, 0, 7)");
         String upsert =

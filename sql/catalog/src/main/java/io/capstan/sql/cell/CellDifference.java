@@ -101,10 +101,23 @@ final class CellDifference {
             else changed.set(column.number());
         }
         for (RowEdit.CellName cell : edit.insisted())
-            if (!merged.contains(cell.column())) changed.set(cell.column());
+            if (cell.column() != Cell.ROW && !merged.contains(cell.column()))
+                changed.set(cell.column());
         addTiedColumns(changed);
+        if (edit.insisted().contains(RowEdit.CellName.ROW)) insertIfWhole(changed);
         for (TableColumn column : table.columns())
             if (changed.get(column.number())) assign(column, row.encoded(column));
+    }
+
+    /// The row that an upsert has met may have been deleted elsewhere. If it has a value for each
+    /// column, it outlives that deletion as an insert does.
+    private void insertIfWhole(BitSet changed) {
+        List<Integer> key = table.primaryKey().orElseThrow().columns();
+        if (!table.columns().stream()
+                .allMatch(column -> changed.get(column.number()) || key.contains(column.number())))
+            return;
+        key.forEach(changed::set);
+        cells.add(Cell.marker(timestamp));
     }
 
     private Set<Bytes> addedAgain(TableColumn column) {

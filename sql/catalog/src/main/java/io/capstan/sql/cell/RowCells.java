@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | what | cells |
 /// | --- | --- |
-/// | the row | a marker, which only INSERT writes; without it the row does not exist |
+/// | the row | a marker, which only inserts write; without it the row does not exist |
 /// | a column | four random bytes of its writer, so that one write wins all ties, then the value |
 /// | a counter | its inserted value in that form, and an element for each total |
 /// | a set | NULL or the empty array in that form, and an element for each member |

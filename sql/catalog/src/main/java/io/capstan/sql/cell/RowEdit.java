@@ -1,6 +1,7 @@
 package io.capstan.sql.cell;
 
 import io.capstan.core.Bytes;
+import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,7 +23,10 @@ public record RowEdit(
         List<Integer> upserted,
         List<CellName> insisted) {
     /// `member` is the key of a set's member, or empty for a whole column.
-    public record CellName(int column, Bytes member) {}
+    public record CellName(int column, Bytes member) {
+        /// An upsert wants the row to exist.
+        public static final CellName ROW = new CellName(Cell.ROW, Bytes.EMPTY);
+    }
 
     /// After a further write, by a statement whose ON CONFLICT updates these columns.
     public RowEdit with(@Nullable Bytes next, List<Integer> onConflict, List<CellName> assigned) {

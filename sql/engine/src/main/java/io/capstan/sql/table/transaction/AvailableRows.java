@@ -48,6 +48,7 @@ final class AvailableRows implements RowStore {
     private long recentBytes;
     final Map<Bytes, List<RowEdit.CellName>> insisted = new LinkedHashMap<>();
     long lockedBytes;
+    boolean isUpserted;
     List<Integer> updatedOnConflict = List.of();
 
     /// That of its own statement, also if a cursor is fetched later.

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction's use of available tables. All its writes there take effect or none, but not at
@@ -75,12 +76,18 @@ public final class AvailableWrites {
 
     /// The next write of this row includes these cells, also if their values stay.
     public void insistOn(TableDefinition table, Bytes key, List<RowEdit.CellName> cells) {
-        rows(table).insisted.put(key, cells);
+        AvailableRows rows = rows(table);
+        rows.insisted.put(
+                key,
+                rows.isUpserted
+                        ? Stream.concat(cells.stream(), Stream.of(RowEdit.CellName.ROW)).toList()
+                        : cells);
     }
 
     /// Of two concurrent upserts each may insert the row. Both count in the counters at these
     /// positions.
     public void updateOnConflict(TableDefinition table, List<Integer> positions) {
+        rows(table).isUpserted = true;
         rows(table).updatedOnConflict =
                 positions.stream().map(position -> table.columns().get(position).number()).toList();
     }
