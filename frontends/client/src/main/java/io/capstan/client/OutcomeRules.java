@@ -48,7 +48,11 @@ final class OutcomeRules {
     private static ErrorCode deadlineCode(PendingRequest pending) {
         // Under its last number it may have been queued until the end.
         ErrorCode silence = pending.levelAttempts == 0 ? ErrorCode.EXPIRED : ErrorCode.NO_ANSWER;
-        return pending.lastRefusal.map(Outcome.Refused::code).orElse(silence);
+        // A level that it has given up for a fallback is not why it has no answer.
+        return pending.lastRefusal
+                .map(Outcome.Refused::code)
+                .filter(code -> code != ErrorCode.LEVEL_UNAVAILABLE)
+                .orElse(silence);
     }
 
     private static String noAnswerMessage(PendingRequest pending) {

@@ -94,6 +94,15 @@ class LevelFallbackTest {
     }
 
     @Test
+    void aSilentFallbackIsNotBlamedOnTheLevelBeforeIt() {
+        FakeNode node = FakeNode.withThree();
+        node.read(LINEARIZABLE_ELSE_EVENTUAL);
+        node.answer(node.onlySent(), FakeNode.refused(ErrorCode.LEVEL_UNAVAILABLE));
+        while (node.session.unfinished() > 0) node.toNextTimer();
+        assertThat(((Outcome.Refused) node.onlyOutcome()).code()).isEqualTo(ErrorCode.NO_ANSWER);
+    }
+
+    @Test
     void temporaryRefusalsDoNotCauseAnEarlyFallback() {
         FakeNode node = FakeNode.withThree();
         long start = node.now;

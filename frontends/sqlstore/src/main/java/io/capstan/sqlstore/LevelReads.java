@@ -19,6 +19,7 @@ import io.capstan.sql.store.ReadSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends reads outside snapshots with the level, the fallbacks and the token of their connection,
@@ -29,6 +30,7 @@ record LevelReads(CapstanClient client) {
 
     CompletionStage<Outcome.Done> read(Table table, Query query, ReadLevel level) {
         int fallbacks = level.choice() == null ? 0 : level.choice().fallbacks().size();
+        Consumer<ReadSession.Receipt> receiver = level.session().receiver();
         return start(
                         table,
                         query,
@@ -36,7 +38,7 @@ record LevelReads(CapstanClient client) {
                         fallbacks == 0
                                 ? CapstanClient.DEFAULT_DEADLINE
                                 : TIME_PER_FALLBACK.multipliedBy(fallbacks))
-                .thenApply(result -> finish(result, level));
+                .thenApply(result -> finish(result, receiver));
     }
 
     CompletionStage<RequestResult> start(
@@ -51,9 +53,13 @@ record LevelReads(CapstanClient client) {
     }
 
     static Outcome.Done finish(RequestResult result, ReadLevel level) {
+        return finish(result, level.session()::answered);
+    }
+
+    private static Outcome.Done finish(
+            RequestResult result, Consumer<ReadSession.Receipt> receiver) {
         var done = (Outcome.Done) result.outcome();
-        level.session()
-                .answered(new ReadSession.Receipt(result.level(), done.evidence().staleness()));
+        receiver.accept(new ReadSession.Receipt(result.level(), done.evidence().staleness()));
         return done;
     }
 

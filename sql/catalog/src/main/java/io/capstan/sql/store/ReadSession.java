@@ -5,6 +5,7 @@ import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.SessionToken;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What one connection adds to its reads, and what it learns from their answers.
@@ -27,6 +28,7 @@ public final class ReadSession {
     private SessionToken carried = SessionToken.NONE;
     private @Nullable Receipt last;
     private boolean isOfThisStatement;
+    private volatile Object statement = new Object();
     private @Nullable LevelChoice hint;
 
     /// The level that the running statement names itself.
@@ -49,6 +51,15 @@ public final class ReadSession {
 
     public void beginStatement() {
         isOfThisStatement = false;
+        statement = new Object();
+    }
+
+    /// For a read that may outlast its statement, as after a timeout. Its receipt is then ignored.
+    public Consumer<Receipt> receiver() {
+        Object asker = statement;
+        return receipt -> {
+            if (asker.equals(statement)) answered(receipt);
+        };
     }
 
     public void answered(Receipt receipt) {

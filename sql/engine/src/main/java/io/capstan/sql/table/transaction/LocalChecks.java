@@ -230,15 +230,16 @@ public final class LocalChecks {
         if (usesLocal && (state.isConstraintViolation() || state == SqlState.RAISE_EXCEPTION))
             return verifyCatalog();
         if (!trusts(leases.newestVersion())) return false;
-        if (database.isCutOff()
-                && (state == SqlState.UNDEFINED_TABLE || state == SqlState.UNDEFINED_COLUMN))
+        if (state != SqlState.UNDEFINED_TABLE && state != SqlState.UNDEFINED_COLUMN) return true;
+        if (database.isCutOff())
             throw new KvException(
                     KvException.Kind.UNAVAILABLE,
                     error.getMessage()
                             + ", as far as this node knows: it cannot reach the leader of "
                             + database.keyspace()
                             + ", which has the catalog");
-        return true;
+        // The leader may have come back only after a replica has given the version.
+        return false;
     }
 
     /// Whether the shards of the written tables still have their versions now. False also if others
