@@ -99,7 +99,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
         batches = new BatchReplay(client, keyspaces);
-        Thread.ofVirtual().name("sql-batch-replay").start(batches::maintain);
+        inBackground("sql-batch-replay", batches::maintain);
         loop = new NodeLoop(node.loop());
         var quiet = new ClusterStore(client, keyspaces, copies, () -> {});
         String cleans = "remove the rows that SQL no longer uses";
@@ -117,7 +117,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                         client, keyspaces, copies, this::requestJobs, limits.maxSnapshotAge());
         NodeRefresh refresh = engine.newRefresh(quiet);
         local.refreshWith(refresh::follow);
-        Thread.ofVirtual().name("sql-refresh").start(() -> keepRefreshing(refresh));
+        inBackground("sql-refresh", () -> keepRefreshing(refresh));
         // The node may have stopped between a DROP and its cleanup.
         requestJobs();
         if (security.isPresent()) {
@@ -125,6 +125,15 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             security.get().access().onRolesDropped(settings::request);
             security.get().access().sqlFeeds().readCatalogsWith(client);
         }
+    }
+
+    private static void inBackground(String name, Runnable work) {
+        Thread.ofVirtual()
+                .name(name)
+                .start(() -> {
+                    REQUESTER.set(Requester.BACKGROUND);
+                    work.run();
+                });
     }
 
     private void keepRefreshing(NodeRefresh refresh) {

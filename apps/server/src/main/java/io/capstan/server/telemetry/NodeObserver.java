@@ -280,6 +280,10 @@ final class NodeObserver implements HostObserver {
         metrics.served(wasForwarded);
     }
 
+    /// Polls would make an idle cluster look busy, and hide the latency of its few clients.
+    @Override
+    public void backgroundReadAnswered(Request request, Outcome outcome, long begunNanos) {}
+
     @Override
     public void requestAnswered(Request request, Outcome outcome, long begunNanos) {
         long took = clock.monotonicNanos() - begunNanos;

@@ -77,6 +77,11 @@ public interface HostObserver {
     /// monotonic scale.
     default void requestAnswered(Request request, Outcome outcome, long begunNanos) {}
 
+    /// The same for a read that the node's own process has made in the background.
+    default void backgroundReadAnswered(Request request, Outcome outcome, long begunNanos) {
+        requestAnswered(request, outcome, begunNanos);
+    }
+
     /// A replica has carried out a request that this node's router had from a client: one on
     /// another node if it `wasForwarded`.
     default void requestServed(boolean wasForwarded) {}

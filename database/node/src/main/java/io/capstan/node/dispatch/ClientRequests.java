@@ -3,8 +3,10 @@ package io.capstan.node.dispatch;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
@@ -18,13 +20,19 @@ import io.capstan.node.catalog.CatalogCopyReads;
 import io.capstan.node.replica.RequestTracer;
 import io.capstan.node.router.RequestValidator;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.SequencedSet;
 
 /// The one way in for the requests of clients, from a socket or from the request port.
 ///
 /// A request passes the [AccessControl], the [AdmissionGate] and the validation, in this order.
 /// Then it goes to the router or to the [NodeRequests]. Access control and gate learn its outcome.
 public final class ClientRequests {
+    /// Beyond this, the oldest open one counts as a client's request.
+    private static final int MAX_BACKGROUND_READS = 1_024;
+
+    private final SequencedSet<RequestId> backgroundReads = new LinkedHashSet<>();
     private final RequestDispatcher requests;
     private final LocalRequests local;
     private final Catalog catalog;
@@ -88,7 +96,10 @@ public final class ClientRequests {
 
     /// Lets in the requests that the request port has for this turn.
     void enterLocalRequests() {
-        for (RequestPort.Call call = local.next(); call != null; call = local.next())
+        for (RequestPort.Call call = local.next(); call != null; call = local.next()) {
+            if (call.isBackground() && call.request().operation() instanceof Query)
+                backgroundReads.add(call.request().id());
+            if (backgroundReads.size() > MAX_BACKGROUND_READS) backgroundReads.removeFirst();
             enter(
                     new EnteringRequest(
                             call.request(),
@@ -98,6 +109,7 @@ public final class ClientRequests {
                                     ? access.user(call.request().origin())
                                     : call.user(),
                             new RequestMarks(true, call.isBackground(), call.isRetry())));
+        }
     }
 
     /// Refuses them instead, because the node does not serve.
@@ -164,7 +176,7 @@ public final class ClientRequests {
     }
 
     private void reply(Request request, Outcome outcome) {
-        observer.requestAnswered(request, outcome, requests.now().monotonicNanos());
+        report(request, outcome, requests.now().monotonicNanos());
         requests.ofReplicas().replicaAnswered(request.origin(), request.id(), outcome);
     }
 
@@ -178,8 +190,14 @@ public final class ClientRequests {
 
     void finished(Request request, long begunNanos, Outcome outcome) {
         if (!request.origin().isClient()) return;
-        observer.requestAnswered(request, outcome, begunNanos);
+        report(request, outcome, begunNanos);
         access.finished(request, outcome);
         gate.finished(request, outcome, begunNanos, requests.now());
+    }
+
+    private void report(Request request, Outcome outcome, long begunNanos) {
+        if (!backgroundReads.isEmpty() && backgroundReads.remove(request.id()))
+            observer.backgroundReadAnswered(request, outcome, begunNanos);
+        else observer.requestAnswered(request, outcome, begunNanos);
     }
 }
