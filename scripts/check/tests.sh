@@ -66,7 +66,7 @@ run_tests() ( # NAME PACKAGES PRODUCT-CLASSPATH JUNIT-OPTION...
     cd "$root/testing/acceptance" || return 1
     # shellcheck disable=SC2046,SC2086
     "$JDK25/bin/java" "${jvm_common[@]}" $jit $serial_heap $trusted_classes -ea -Xmx1g -Dcapstan.rounds="${rounds:-1}" -Djava.io.tmpdir="$work" \
-        -cp "$3:$test_classes:$(test_libraries)" org.junit.platform.console.ConsoleLauncher execute \
+        -cp "$3:$root/testing/junit/target/classes:$test_classes:$(test_libraries)" org.junit.platform.console.ConsoleLauncher execute \
         --disable-banner --disable-ansi-colors --details=testfeed $left_out --fail-if-no-tests --reports-dir="$reports" \
         --include-classname='.*' $(printf -- '--select-package=io.capstan.%s ' $2) "${@:4}" || status=$?
     write_class_times "$reports"

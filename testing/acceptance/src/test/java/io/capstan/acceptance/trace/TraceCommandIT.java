@@ -52,6 +52,8 @@ class TraceCommandIT {
                         new LocalCluster.Plan(folder.resolve("data"), 3, OptionalInt.of(0), false));
         TraceCommandIT first = new TraceCommandIT();
         first.output("n1", "table", "create", "demo", "--shards", "1", "--deadline", "60");
+        // The entries that a new leader sends while it probes its followers carry no trace.
+        first.output("n1", "kv", "put", "first", "v", "--deadline", "60");
     }
 
     @AfterAll
