@@ -6,7 +6,6 @@ import io.capstan.client.transaction.TransactionReads.Locking;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
@@ -474,7 +473,7 @@ public final class TransactionCore {
         }
     }
 
-    /// See [CommitRequest#clearsUntil].
+    /// See [io.capstan.core.request.CommitRequest#clearsUntil].
     public void clearUntil(Bytes end) {
         buffer.clearsUntil = Optional.of(end);
     }

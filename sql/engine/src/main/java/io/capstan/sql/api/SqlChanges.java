@@ -1,6 +1,5 @@
 package io.capstan.sql.api;
 
-import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.WaitLimit;
 import java.util.List;
 import java.util.OptionalLong;
@@ -14,8 +13,9 @@ public interface SqlChanges {
     /// The same, beginning with the rows of the snapshot.
     String SCAN = "scan";
 
-    /// `snapshot` is an [exported one][KvTransaction#exportSnapshot]. Without changes up to it, the
-    /// call waits for one for `waitMillis`. `hiddenColumns` tests the numbers of columns.
+    /// `snapshot` is an [exported one][io.capstan.sql.store.KvTransaction#exportSnapshot]. Without
+    /// changes up to it, the call waits for one for `waitMillis`. `hiddenColumns` tests the numbers
+    /// of columns.
     record Wanted(
             String database,
             int tableOid,

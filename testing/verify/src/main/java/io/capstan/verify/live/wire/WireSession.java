@@ -1,7 +1,6 @@
 package io.capstan.verify.live.wire;
 
 import io.capstan.client.net.Address;
-import io.capstan.core.policy.AccessMode;
 import io.capstan.core.policy.Frontend;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +11,7 @@ import java.util.SortedMap;
 /// values are words that need no quoting. Every method may throw a [WireFailure], after which the
 /// session must be closed.
 public interface WireSession extends AutoCloseable {
-    /// `mode`: the name of an [AccessMode]. `timeout`: for each request.
+    /// `mode`: the name of an [io.capstan.core.policy.AccessMode]. `timeout`: for each request.
     static WireSession open(Frontend frontend, Address node, String mode, Duration timeout) {
         return switch (frontend) {
             case SQL -> new SqlSession(node, mode, timeout);
