@@ -230,16 +230,16 @@ public final class LocalChecks {
         if (usesLocal && (state.isConstraintViolation() || state == SqlState.RAISE_EXCEPTION))
             return verifyCatalog();
         if (!trusts(leases.newestVersion())) return false;
-        if (state != SqlState.UNDEFINED_TABLE && state != SqlState.UNDEFINED_COLUMN) return true;
-        if (database.isCutOff())
+        // The leader may have come back only after a replica has given the version.
+        if (!database.isCutOff()) return !state.code().startsWith("42");
+        if (state == SqlState.UNDEFINED_TABLE || state == SqlState.UNDEFINED_COLUMN)
             throw new KvException(
                     KvException.Kind.UNAVAILABLE,
                     error.getMessage()
                             + ", as far as this node knows: it cannot reach the leader of "
                             + database.keyspace()
                             + ", which has the catalog");
-        // The leader may have come back only after a replica has given the version.
-        return false;
+        return true;
     }
 
     /// Whether the shards of the written tables still have their versions now. False also if others
