@@ -32,7 +32,8 @@ public final class Session {
     /// the time since the answer.
     static final Duration MAX_AHEAD = Duration.ofSeconds(30);
 
-    private SessionToken token = SessionToken.NONE;
+    /// One thread changes it, and all loops of a node read it.
+private volatile SessionToken token = SessionToken.NONE;
 
     @Nullable SessionToken substitute;
 

@@ -1,5 +1,7 @@
 package io.capstan.sqlstore;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.sql.store.Suspension;
 import java.time.Duration;
@@ -10,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
 
 /// The steps that statements on the event loop wait for. Most end long before their first check, so
-/// all share one timer.
+/// those of a loop share one timer.
 final class LoopWaits {
     private static final Duration TICK = Duration.ofMillis(StepWaiter.CHECK_MILLIS / 2);
 
@@ -25,7 +27,7 @@ final class LoopWaits {
         }
 
         void end() {
-            if (!runtime.isOnLoop()) runtime.execute(this::end);
+            if (!runtime.isOnLoop() || !runtime.ofCaller().equals(runtime)) runtime.execute(this::end);
             else if (waits.remove(this)) then.run();
         }
     }
@@ -33,6 +35,9 @@ final class LoopWaits {
     private final ClientRuntime runtime;
     private final Set<Wait> waits = new LinkedHashSet<>();
     private boolean ticking;
+
+/// The waits on the node's other loops.
+private final Map<ClientRuntime, LoopWaits> others = new ConcurrentHashMap<>();
 
     LoopWaits(ClientRuntime runtime) {
         this.runtime = runtime;
@@ -44,7 +49,9 @@ final class LoopWaits {
 
     /// Lasts until the step has ended, or `givesUp` says so. That is told the milliseconds so far.
     Suspension until(CompletionStage<?> step, LongPredicate givesUp) {
-        return new Suspension(then -> {
+        ClientRuntime caller = runtime.ofCaller();
+if (!caller.equals(runtime)) return others.computeIfAbsent(caller, LoopWaits::new).until(step, givesUp);
+return new Suspension(then -> {
             var wait = new Wait(givesUp, then);
             waits.add(wait);
             if (!ticking) runtime.schedule(TICK, this::tick);

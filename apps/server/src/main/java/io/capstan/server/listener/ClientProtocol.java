@@ -22,4 +22,7 @@ public interface ClientProtocol {
     /// Creates the session of a new connection, on the loop. The session calls
     /// [OpenConnections#admit] once its client has logged in.
     GatewaySession open(SocketConnection socket, OpenConnections connections);
+
+/// Whether its sessions may run on several loops at once. Otherwise all share the host's.
+ default boolean allowsSessionLoops() { return false; }
 }

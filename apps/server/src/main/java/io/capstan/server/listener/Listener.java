@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Listens for the clients of one [ClientProtocol]. Their connections share the host's event loop,
-/// so a request can reach the host and be answered without changing threads.
+/// Listens for the clients of one [ClientProtocol]. With one event loop, a request can reach the
+/// host and be answered without changing threads.
 public final class Listener implements AutoCloseable {
     private static final int BACKLOG = 1024;
 
@@ -30,9 +30,9 @@ public final class Listener implements AutoCloseable {
             RefusalListener refusals,
             Optional<NodeSecurity> security) {
         var connections =
-                new OpenConnections(settings, protocol, loops.hostLoop(), refusals, security);
+                new OpenConnections(settings, protocol, refusals, security);
         try {
-            ListeningSocket socket = loops.listeningSocketOnHostLoop(BACKLOG, connections::add);
+            ListeningSocket socket = protocol.allowsSessionLoops() ? loops.listeningSocketOnSessionLoops(BACKLOG, connections::add) : loops.listeningSocketOnHostLoop(BACKLOG, connections::add);
             return new Listener(listen(socket, settings, protocol), connections);
         } catch (PortFailure failure) {
             connections.pool().close();

@@ -1,5 +1,6 @@
 package io.capstan.server.listener;
 
+import java.util.Map;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;
@@ -37,7 +38,7 @@ public final class OpenConnections {
     private final RefusalListener refusals;
     private final Optional<NodeSecurity> security;
     private final WorkerPool pool;
-    private final ConnectionTimer timer;
+    private final Map<EventLoop, ConnectionTimer> timers = new ConcurrentHashMap<>();
     private final Semaphore creditBytes = new Semaphore(CREDIT_BYTES);
 
     /// A connection stays until its socket is closed and its session has ended.
@@ -50,7 +51,7 @@ public final class OpenConnections {
     OpenConnections(
             ListenerSettings settings,
             ClientProtocol protocol,
-            EventLoop loop,
+            
             RefusalListener refusals,
             Optional<NodeSecurity> security) {
         this.security = security;
@@ -58,7 +59,7 @@ public final class OpenConnections {
         this.protocol = protocol;
         this.refusals = refusals;
         pool = new WorkerPool("capstan-" + protocol.portName(), settings.maxThreads());
-        timer = new ConnectionTimer(loop, settings.writeTimeout(), pool);
+        
     }
 
     int count() {
@@ -77,8 +78,7 @@ public final class OpenConnections {
         return pool;
     }
 
-    ConnectionTimer timer() {
-        return timer;
+    ConnectionTimer timerOf(EventLoop loop) { return timers.computeIfAbsent(loop, _ -> new ConnectionTimer(loop, settings.writeTimeout(), pool));
     }
 
     NodeMemory memory() {

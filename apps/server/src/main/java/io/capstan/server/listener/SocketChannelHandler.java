@@ -186,7 +186,7 @@ final class SocketChannelHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void watch() {
-        if (!isWatched) shared.timer().add(this);
+        if (!isWatched) shared.timerOf(channel.eventLoop()).add(this);
         isWatched = true;
     }
 

@@ -184,7 +184,7 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
 
     @Override
     public PooledWork runInPool(Priority priority, Consumer<PooledWork> work) {
-        if (priority != Priority.ORDINARY) shared.timer().start();
+        if (priority != Priority.ORDINARY) shared.timerOf(channel.eventLoop()).start();
         return shared.pool().submit(priority, place -> runOnBehalf(work, place), this::wake);
     }
 

@@ -70,6 +70,10 @@ final class ClientEventLoop implements AutoCloseable {
     /// next ones. Writes gain more from large batches, which share a sync.
     private static final int MAX_UNSENT_READS = 32;
 
+    /// `loop` completes the future. So a statement on another loop of the node gets no answer in the
+    /// middle of a pass, and its transaction's next step is that loop's work.
+    private record Waiter(CompletableFuture<RequestResult> future, ClientRuntime loop) {}
+
     private final List<Address> contacts;
 
     /// Empty if the loop is a node's.
@@ -91,7 +95,7 @@ final class ClientEventLoop implements AutoCloseable {
     private final Optional<FrameConnections> connections;
 
     private final Runnable disconnect;
-    private final Map<Long, CompletableFuture<RequestResult>> pending = new HashMap<>();
+    private final Map<Long, Waiter> pending = new HashMap<>();
 
     private final ArrayDeque<RequestResult> finished = new ArrayDeque<>();
     private int unsentReads;
@@ -120,7 +124,7 @@ final class ClientEventLoop implements AutoCloseable {
         ownGroup = Optional.of(group);
         callerTrace = () -> TraceContext.NONE;
         EventLoop loop = group.next();
-        runtime = new NettyRuntime(loop);
+        runtime = new NettyRuntime(loop, List.of());
         origin = runtime.monotonicNanos();
         Bootstrap common =
                 new Bootstrap()
@@ -291,15 +295,15 @@ final class ClientEventLoop implements AutoCloseable {
             ClientRequest given, TraceContext trace, Requester forWhom, SessionToken token) {
         ClientRequest request = withTrace(given, trace);
         CompletableFuture<RequestResult> future = runtime.newFuture();
+Waiter waiter = new Waiter(future, runtime.ofCaller());
         try {
             runtime.execute(() -> {
-                if (closed) {
-                    future.complete(ended(closed(), 0));
+                if (closed) { answer(waiter, ended(closed(), 0));
                     return;
                 }
                 long now = now();
                 if (endNanos - now < MIN_NANOS) {
-                    future.complete(ended(timeIsOver(), 0));
+                    answer(waiter, ended(timeIsOver(), 0));
                     return;
                 }
                 ClientRequest bounded =
@@ -318,7 +322,7 @@ final class ClientEventLoop implements AutoCloseable {
                                                                 runtime.wallMillis(),
                                                                 bounded,
                                                                 forWhom));
-                pending.put(ticket, future);
+                pending.put(ticket, waiter);
                 if (request.ask() instanceof Query && ++unsentReads >= MAX_UNSENT_READS)
                     sendFrames();
                 drainSoon();
@@ -375,6 +379,8 @@ final class ClientEventLoop implements AutoCloseable {
 
     /// From any thread.
     void changeSession(Consumer<Session> change) {
+ // Another loop cannot wait. Its later requests still follow the change.
+ if (!runtime.ofCaller().equals(runtime)) runtime.execute(() -> change.accept(core.session())); else
         onLoop(() -> {
             change.accept(core.session());
             return true;
@@ -398,7 +404,8 @@ final class ClientEventLoop implements AutoCloseable {
         return onLoop(core::hasHeardFromNode);
     }
 
-    private <T> T onLoop(Supplier<T> question) {
+    /// The other loops of a node ask directly, too: its session answers from its token alone.
+private <T> T onLoop(Supplier<T> question) {
         return runtime.isOnLoop() ? question.get() : CapstanClient.await(askLoop(question));
     }
 
@@ -452,8 +459,20 @@ final class ClientEventLoop implements AutoCloseable {
             RequestResult next = finished.remove();
             if (next.outcome() instanceof Outcome.Done done && done.result() instanceof Result.Rows)
                 reads++;
-            CompletableFuture<RequestResult> future = pending.remove(next.ticket());
-            if (future != null) future.complete(withAddresses(next));
+            Waiter waiter = pending.remove(next.ticket());
+ if (waiter != null) answer(waiter, withAddresses(next)); } }
+
+    private void answer(Waiter waiter, RequestResult result) {
+        Runnable complete = () -> waiter.future().complete(result);
+        if (waiter.loop().equals(runtime)) {
+            complete.run();
+            return;
+        }
+        try {
+            waiter.loop().execute(complete);
+            waiter.loop().ifLoopEnds(complete);
+        } catch (RejectedExecutionException e) {
+            complete.run();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.client.net;
 
+import io.capstan.core.Internal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,7 +30,14 @@ public interface ClientRuntime {
     /// Runs the task after a delay on any thread, also if the loop has ended.
     void scheduleOutsideLoop(Duration delay, Runnable task);
 
+    /// Whether the caller must not wait: it runs on the loop, or on another one of the same node.
     boolean isOnLoop();
+
+    /// The runtime of that other loop, if the caller runs on one. Otherwise this one.
+    @Internal
+    default ClientRuntime ofCaller() {
+        return this;
+    }
 
     /// A loop that is just ending can accept a task and never run it. If that may have happened,
     /// this runs `instead` once the loop has ended.

@@ -1,5 +1,7 @@
 package io.capstan.client.net;
 
+import java.util.List;
+import io.capstan.core.Internal;
 import io.netty.channel.EventLoop;
 
 /// A node in this process. A client reaches it without a socket and runs on the node's own thread;
@@ -7,4 +9,10 @@ import io.netty.channel.EventLoop;
 public interface LocalNode extends NodeLink {
 
     EventLoop loop();
+
+    /// The loops that serve the node's SQL connections. A request from one of them is answered there.
+    @Internal
+    default List<EventLoop> sessionLoops() {
+        return List.of();
+    }
 }

@@ -1,5 +1,6 @@
 package io.capstan.client.net;
 
+import java.util.List;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.security.SecureRandom;
@@ -11,7 +12,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /// Runs a client on one of Netty's event loops, with the machine's clocks.
-record NettyRuntime(EventLoop loop) implements ClientRuntime {
+final class NettyRuntime implements ClientRuntime {
+
+    private final EventLoop loop;
+    private final List<NettyRuntime> callers;
+
+    /// `callers`: further loops that use the client.
+    NettyRuntime(EventLoop loop, List<EventLoop> callers) {
+        this.loop = loop;
+        this.callers = callers.stream().filter(each -> !each.equals(loop)).map(each -> new NettyRuntime(each, List.of())).toList();
+    }
+
     @Override
     public long monotonicNanos() {
         return System.nanoTime();
@@ -28,8 +39,7 @@ record NettyRuntime(EventLoop loop) implements ClientRuntime {
     }
 
     @Override
-    public <T> CompletableFuture<T> newFuture() {
-        return new LoopFuture<>(loop);
+    public <T> CompletableFuture<T> newFuture() { return new LoopFuture<>();
     }
 
     @Override
@@ -56,7 +66,12 @@ record NettyRuntime(EventLoop loop) implements ClientRuntime {
 
     @Override
     public boolean isOnLoop() {
-        return loop.inEventLoop();
+        return ofCaller().loop.inEventLoop(); }
+
+    @Override
+    public NettyRuntime ofCaller() {
+        for (NettyRuntime caller : callers) if (caller.loop.inEventLoop()) return caller;
+        return this;
     }
 
     @Override
@@ -66,16 +81,11 @@ record NettyRuntime(EventLoop loop) implements ClientRuntime {
 
     /// Only the loop completes it. So a wait on the loop fails, instead of stopping a node for
     /// ever.
-    private static final class LoopFuture<T> extends CompletableFuture<T> {
-        private final EventLoop loop;
+    private final class LoopFuture<T> extends CompletableFuture<T> {
 
-        LoopFuture(EventLoop loop) {
-            this.loop = loop;
-        }
-
-        @Override
+@Override
         public <U> CompletableFuture<U> newIncompleteFuture() {
-            return new LoopFuture<>(loop);
+            return new LoopFuture<>();
         }
 
         @Override
@@ -92,7 +102,7 @@ record NettyRuntime(EventLoop loop) implements ClientRuntime {
         }
 
         private void requireMayWait() {
-            if (!isDone() && loop.inEventLoop())
+            if (!isDone() && isOnLoop())
                 throw new IllegalStateException("the client's event loop must not wait");
         }
     }

@@ -19,14 +19,14 @@ import java.util.OptionalInt;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
-/// Three real nodes, and the ways in which clients reach them.
+/// Three real nodes with several event loops, and the ways in which clients reach them.
 final class SqlCluster implements AutoCloseable {
     private final Path folder;
     private final LocalCluster nodes;
 
     SqlCluster(Path folder) {
         this.folder = folder;
-        nodes = LocalCluster.start(new LocalCluster.Plan(folder, 3, OptionalInt.of(0), false));
+        nodes = LocalCluster.start(new LocalCluster.Plan(folder, 3, OptionalInt.of(0), false, 3));
     }
 
     String url() {

@@ -1,5 +1,7 @@
 package io.capstan.server.port.network;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
@@ -10,7 +12,7 @@ import java.util.function.Consumer;
 /// clients and peers are spread over the others; if there is only one loop, it serves them too, and
 /// frames reach the host without changing threads.
 public final class EventLoops implements AutoCloseable {
-    /// More do not help: every loop but the first only moves bytes.
+    
     public static final int MAX = 16;
 
     public static final int DEFAULT = 1;
@@ -36,7 +38,18 @@ public final class EventLoops implements AutoCloseable {
         return new ListeningSocket(transport, hostGroup, backlog, accept);
     }
 
-    EventLoopGroup connections() {
+    /// A port whose connections are spread over the [#sessionLoops].
+    public ListeningSocket listeningSocketOnSessionLoops(int backlog, Consumer<SocketChannel> accept) {
+        return new ListeningSocket(transport, connections, backlog, accept);
+    }
+
+    List<EventLoop> sessionLoops() {
+        List<EventLoop> all = new ArrayList<>();
+        connections.forEach(loop -> all.add((EventLoop) loop));
+        return all;
+    }
+
+EventLoopGroup connections() {
         return connections;
     }
 

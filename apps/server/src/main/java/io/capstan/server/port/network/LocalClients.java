@@ -1,5 +1,6 @@
 package io.capstan.server.port.network;
 
+import java.util.List;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.Bytes;
@@ -15,14 +16,14 @@ import java.util.function.Consumer;
 /// request port. A caller of [#send] may still exchange frames, without a socket.
 final class LocalClients implements LocalNode {
     private final Address address;
-    private final EventLoop loop;
+    private final EventLoops loops;
     private final FrameInbox inbox;
     private final RequestPort port;
     private final Map<NodeId, Consumer<Bytes>> clients = new ConcurrentHashMap<>();
 
-    LocalClients(Address address, EventLoop loop, FrameInbox inbox, RequestPort port) {
+    LocalClients(Address address, EventLoops loops, FrameInbox inbox, RequestPort port) {
         this.address = address;
-        this.loop = loop;
+        this.loops = loops;
         this.inbox = inbox;
         this.port = port;
     }
@@ -34,8 +35,9 @@ final class LocalClients implements LocalNode {
 
     @Override
     public EventLoop loop() {
-        return loop;
-    }
+        return loops.hostLoop(); }
+
+@Override public List<EventLoop> sessionLoops() { return loops.sessionLoops(); }
 
     @Override
     public Optional<RequestPort> requestPort() {
@@ -60,7 +62,7 @@ final class LocalClients implements LocalNode {
     /// Passes the frame on after the host's turn. False if this is no local client.
     boolean answer(NodeId client, Bytes frame) {
         Consumer<Bytes> answers = clients.get(client);
-        if (answers != null) loop.execute(() -> answers.accept(frame));
+        if (answers != null) loop().execute(() -> answers.accept(frame));
         return answers != null;
     }
 }

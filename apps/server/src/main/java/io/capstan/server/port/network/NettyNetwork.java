@@ -123,7 +123,7 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
 
     /// Starts to accept clients in this process, which know the node as `address`. Called once.
     public LocalNode listenLocally(Address address, FrameInbox into, RequestPort port) {
-        LocalClients clients = new LocalClients(address, loops.hostLoop(), into, port);
+        LocalClients clients = new LocalClients(address, loops, into, port);
         localClients = clients;
         return clients;
     }
