@@ -33,7 +33,7 @@ public final class Session {
     static final Duration MAX_AHEAD = Duration.ofSeconds(30);
 
     /// One thread changes it, and all loops of a node read it.
-private volatile SessionToken token = SessionToken.NONE;
+    private volatile SessionToken token = SessionToken.NONE;
 
     @Nullable SessionToken substitute;
 

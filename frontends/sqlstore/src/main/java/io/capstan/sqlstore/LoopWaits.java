@@ -1,14 +1,14 @@
 package io.capstan.sqlstore;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.sql.store.Suspension;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
 /// The steps that statements on the event loop wait for. Most end long before their first check, so
@@ -27,7 +27,8 @@ final class LoopWaits {
         }
 
         void end() {
-            if (!runtime.isOnLoop() || !runtime.ofCaller().equals(runtime)) runtime.execute(this::end);
+            if (!runtime.isOnLoop() || !runtime.ofCaller().equals(runtime))
+                runtime.execute(this::end);
             else if (waits.remove(this)) then.run();
         }
     }
@@ -36,8 +37,8 @@ final class LoopWaits {
     private final Set<Wait> waits = new LinkedHashSet<>();
     private boolean ticking;
 
-/// The waits on the node's other loops.
-private final Map<ClientRuntime, LoopWaits> others = new ConcurrentHashMap<>();
+    /// The waits on the node's other loops.
+    private final Map<ClientRuntime, LoopWaits> others = new ConcurrentHashMap<>();
 
     LoopWaits(ClientRuntime runtime) {
         this.runtime = runtime;
@@ -50,8 +51,9 @@ private final Map<ClientRuntime, LoopWaits> others = new ConcurrentHashMap<>();
     /// Lasts until the step has ended, or `givesUp` says so. That is told the milliseconds so far.
     Suspension until(CompletionStage<?> step, LongPredicate givesUp) {
         ClientRuntime caller = runtime.ofCaller();
-if (!caller.equals(runtime)) return others.computeIfAbsent(caller, LoopWaits::new).until(step, givesUp);
-return new Suspension(then -> {
+        if (!caller.equals(runtime))
+            return others.computeIfAbsent(caller, LoopWaits::new).until(step, givesUp);
+        return new Suspension(then -> {
             var wait = new Wait(givesUp, then);
             waits.add(wait);
             if (!ticking) runtime.schedule(TICK, this::tick);

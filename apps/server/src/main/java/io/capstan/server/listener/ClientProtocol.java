@@ -23,6 +23,8 @@ public interface ClientProtocol {
     /// [OpenConnections#admit] once its client has logged in.
     GatewaySession open(SocketConnection socket, OpenConnections connections);
 
-/// Whether its sessions may run on several loops at once. Otherwise all share the host's.
- default boolean allowsSessionLoops() { return false; }
+    /// Whether its sessions may run on several loops at once. Otherwise all share the host's.
+    default boolean allowsSessionLoops() {
+        return false;
+    }
 }

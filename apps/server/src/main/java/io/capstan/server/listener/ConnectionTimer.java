@@ -12,7 +12,7 @@ final class ConnectionTimer {
     private static final long INTERVAL_MILLIS = 100;
 
     /// Each client that does not read holds up to about 100 KiB of answers. With more such clients
-/// on one loop, they are disconnected after [OpenConnections#GRACE].
+    /// on one loop, they are disconnected after [OpenConnections#GRACE].
     private static final int MAX_STALLED = 1_000;
 
     private final EventLoop loop;

@@ -29,10 +29,12 @@ public final class Listener implements AutoCloseable {
             EventLoops loops,
             RefusalListener refusals,
             Optional<NodeSecurity> security) {
-        var connections =
-                new OpenConnections(settings, protocol, refusals, security);
+        var connections = new OpenConnections(settings, protocol, refusals, security);
         try {
-            ListeningSocket socket = protocol.allowsSessionLoops() ? loops.listeningSocketOnSessionLoops(BACKLOG, connections::add) : loops.listeningSocketOnHostLoop(BACKLOG, connections::add);
+            ListeningSocket socket =
+                    protocol.allowsSessionLoops()
+                            ? loops.listeningSocketOnSessionLoops(BACKLOG, connections::add)
+                            : loops.listeningSocketOnHostLoop(BACKLOG, connections::add);
             return new Listener(listen(socket, settings, protocol), connections);
         } catch (PortFailure failure) {
             connections.pool().close();

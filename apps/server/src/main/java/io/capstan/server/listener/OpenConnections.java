@@ -1,6 +1,5 @@
 package io.capstan.server.listener;
 
-import java.util.Map;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;
@@ -11,6 +10,7 @@ import io.netty.channel.socket.SocketChannel;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -51,7 +51,6 @@ public final class OpenConnections {
     OpenConnections(
             ListenerSettings settings,
             ClientProtocol protocol,
-            
             RefusalListener refusals,
             Optional<NodeSecurity> security) {
         this.security = security;
@@ -59,7 +58,6 @@ public final class OpenConnections {
         this.protocol = protocol;
         this.refusals = refusals;
         pool = new WorkerPool("capstan-" + protocol.portName(), settings.maxThreads());
-        
     }
 
     int count() {
@@ -78,7 +76,9 @@ public final class OpenConnections {
         return pool;
     }
 
-    ConnectionTimer timerOf(EventLoop loop) { return timers.computeIfAbsent(loop, _ -> new ConnectionTimer(loop, settings.writeTimeout(), pool));
+    ConnectionTimer timerOf(EventLoop loop) {
+        return timers.computeIfAbsent(
+                loop, _ -> new ConnectionTimer(loop, settings.writeTimeout(), pool));
     }
 
     NodeMemory memory() {

@@ -49,9 +49,13 @@ public final class PostgresProtocol implements ClientProtocol {
         return "connect with sslmode=verify-full and its ca.crt as sslrootcert, or with --certs";
     }
 
-    @Override public boolean allowsSessionLoops() { return true; }
+    @Override
+    public boolean allowsSessionLoops() {
+        return true;
+    }
 
-@Override public Bytes harmlessMessage() {
+    @Override
+    public Bytes harmlessMessage() {
         return HARMLESS_MESSAGE;
     }
 

@@ -104,9 +104,13 @@ public final class ClientAccess implements AccessControl {
 
             @Override
             public EventLoop loop() {
-                return node.loop(); }
+                return node.loop();
+            }
 
-@Override public List<EventLoop> sessionLoops() { return node.sessionLoops(); }
+            @Override
+            public List<EventLoop> sessionLoops() {
+                return node.sessionLoops();
+            }
 
             @Override
             public Optional<RequestPort> requestPort() {

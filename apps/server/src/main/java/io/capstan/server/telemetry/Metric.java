@@ -426,6 +426,11 @@ enum Metric {
             "capstan.replication.leader.changes",
             "capstan_replication_leader_changes_total",
             "leader changes seen by replicas on this node"),
+    FAILOVERS(
+            Kind.COUNTER,
+            "capstan.replication.failovers",
+            "capstan_replication_failovers_total",
+            "elections won on this node after a leader that did not hand over"),
     SNAPSHOTS(
             Kind.COUNTER,
             "capstan.replication.snapshots.installed",

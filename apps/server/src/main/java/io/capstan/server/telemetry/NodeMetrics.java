@@ -60,6 +60,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final Timer fsync;
     private final Map<ShardId, Counter> elections = new TreeMap<>();
     private final Counter leaderChanges = counter(Metric.LEADER_CHANGES);
+    private final Counter failovers = counter(Metric.FAILOVERS);
     private final Counter snapshots = counter(Metric.SNAPSHOTS);
     private final Counter repairedRows = counter(Metric.ROWS_MENDED);
     private final Counter suspicions = counter(Metric.SUSPICIONS);
@@ -357,6 +358,10 @@ public final class NodeMetrics implements AutoCloseable {
 
     void leaderChanged() {
         leaderChanges.increment();
+    }
+
+    void failedOver() {
+        failovers.increment();
     }
 
     void snapshotInstalled() {

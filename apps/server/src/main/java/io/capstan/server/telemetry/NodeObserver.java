@@ -45,6 +45,10 @@ final class NodeObserver implements HostObserver {
     private final BiConsumer<NodeId, String> onRefusedFrame;
     private final DisplayNames names;
     private final Map<ShardId, NodeId> leaders = new TreeMap<>();
+
+    /// The shards whose last known leader has not offered this node to succeed it.
+    private final Set<ShardId> notHandedOver = new TreeSet<>();
+
     private final Set<NodeId> liars = new TreeSet<>();
     private long fullSinceNanos;
 
@@ -119,6 +123,7 @@ final class NodeObserver implements HostObserver {
     @Override
     public void shardChanged(ShardId shard, Optional<TableId> table) {
         names.shardChanged(shard, table);
+        if (table.isEmpty()) notHandedOver.remove(shard);
     }
 
     @Override
@@ -126,11 +131,11 @@ final class NodeObserver implements HostObserver {
         switch (event) {
             case ActorEvent.LeaderKnown leadership -> leadershipChanged(actor, leadership);
             case ActorEvent.LivenessChanged suspicion -> suspicionChanged(suspicion);
+            case ActorEvent.LeadershipOffered _ -> notHandedOver.remove(actor.shard());
             case ActorEvent.LieDetected seen -> lieSeen(actor, seen);
             case ActorEvent.RowsRepaired mended -> rowsRepaired(actor, mended);
             case ActorEvent.DescriptorInForce _,
                     ActorEvent.RowsCompared _,
-                    ActorEvent.LeadershipOffered _,
                     ActorEvent.EpochProposed _,
                     ActorEvent.TraceRecorded _,
                     ActorEvent.MarkReached _ -> {}
@@ -166,7 +171,9 @@ final class NodeObserver implements HostObserver {
         if (now.node().isNone()) leaders.remove(actor.shard());
         else leaders.put(actor.shard(), now.node());
         if (!now.node().isNone()) metrics.leaderChanged();
+        boolean isFailover = !now.node().isNone() && !notHandedOver.add(actor.shard());
         if (now.node().equals(actor.node())) {
+            if (isFailover) metrics.failedOver();
             metrics.elected(actor.shard());
             logLeadership(LogEventKind.LEADER_ELECTED, " became leader", actor, now.term());
         } else if (before.equals(actor.node())) {

@@ -70,8 +70,8 @@ final class ClientEventLoop implements AutoCloseable {
     /// next ones. Writes gain more from large batches, which share a sync.
     private static final int MAX_UNSENT_READS = 32;
 
-    /// `loop` completes the future. So a statement on another loop of the node gets no answer in the
-    /// middle of a pass, and its transaction's next step is that loop's work.
+    /// `loop` completes the future. So a statement on another loop of the node gets no answer in
+    /// the middle of a pass, and its transaction's next step is that loop's work.
     private record Waiter(CompletableFuture<RequestResult> future, ClientRuntime loop) {}
 
     private final List<Address> contacts;
@@ -295,10 +295,11 @@ final class ClientEventLoop implements AutoCloseable {
             ClientRequest given, TraceContext trace, Requester forWhom, SessionToken token) {
         ClientRequest request = withTrace(given, trace);
         CompletableFuture<RequestResult> future = runtime.newFuture();
-Waiter waiter = new Waiter(future, runtime.ofCaller());
+        Waiter waiter = new Waiter(future, runtime.ofCaller());
         try {
             runtime.execute(() -> {
-                if (closed) { answer(waiter, ended(closed(), 0));
+                if (closed) {
+                    answer(waiter, ended(closed(), 0));
                     return;
                 }
                 long now = now();
@@ -379,12 +380,14 @@ Waiter waiter = new Waiter(future, runtime.ofCaller());
 
     /// From any thread.
     void changeSession(Consumer<Session> change) {
- // Another loop cannot wait. Its later requests still follow the change.
- if (!runtime.ofCaller().equals(runtime)) runtime.execute(() -> change.accept(core.session())); else
-        onLoop(() -> {
-            change.accept(core.session());
-            return true;
-        });
+        // Another loop cannot wait. Its later requests still follow the change.
+        if (!runtime.ofCaller().equals(runtime))
+            runtime.execute(() -> change.accept(core.session()));
+        else
+            onLoop(() -> {
+                change.accept(core.session());
+                return true;
+            });
     }
 
     /// From any thread.
@@ -405,7 +408,7 @@ Waiter waiter = new Waiter(future, runtime.ofCaller());
     }
 
     /// The other loops of a node ask directly, too: its session answers from its token alone.
-private <T> T onLoop(Supplier<T> question) {
+    private <T> T onLoop(Supplier<T> question) {
         return runtime.isOnLoop() ? question.get() : CapstanClient.await(askLoop(question));
     }
 
@@ -460,7 +463,9 @@ private <T> T onLoop(Supplier<T> question) {
             if (next.outcome() instanceof Outcome.Done done && done.result() instanceof Result.Rows)
                 reads++;
             Waiter waiter = pending.remove(next.ticket());
- if (waiter != null) answer(waiter, withAddresses(next)); } }
+            if (waiter != null) answer(waiter, withAddresses(next));
+        }
+    }
 
     private void answer(Waiter waiter, RequestResult result) {
         Runnable complete = () -> waiter.future().complete(result);

@@ -1,8 +1,8 @@
 package io.capstan.client.net;
 
-import java.util.List;
 import io.capstan.core.Internal;
 import io.netty.channel.EventLoop;
+import java.util.List;
 
 /// A node in this process. A client reaches it without a socket and runs on the node's own thread;
 /// the node's gateways for other protocols connect this way.
@@ -10,7 +10,8 @@ public interface LocalNode extends NodeLink {
 
     EventLoop loop();
 
-    /// The loops that serve the node's SQL connections. A request from one of them is answered there.
+    /// The loops that serve the node's SQL connections. A request from one of them is answered
+    /// there.
     @Internal
     default List<EventLoop> sessionLoops() {
         return List.of();

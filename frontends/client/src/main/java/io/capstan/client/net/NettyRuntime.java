@@ -1,10 +1,10 @@
 package io.capstan.client.net;
 
-import java.util.List;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,11 @@ final class NettyRuntime implements ClientRuntime {
     /// `callers`: further loops that use the client.
     NettyRuntime(EventLoop loop, List<EventLoop> callers) {
         this.loop = loop;
-        this.callers = callers.stream().filter(each -> !each.equals(loop)).map(each -> new NettyRuntime(each, List.of())).toList();
+        this.callers =
+                callers.stream()
+                        .filter(each -> !each.equals(loop))
+                        .map(each -> new NettyRuntime(each, List.of()))
+                        .toList();
     }
 
     @Override
@@ -39,7 +43,8 @@ final class NettyRuntime implements ClientRuntime {
     }
 
     @Override
-    public <T> CompletableFuture<T> newFuture() { return new LoopFuture<>();
+    public <T> CompletableFuture<T> newFuture() {
+        return new LoopFuture<>();
     }
 
     @Override
@@ -66,7 +71,8 @@ final class NettyRuntime implements ClientRuntime {
 
     @Override
     public boolean isOnLoop() {
-        return ofCaller().loop.inEventLoop(); }
+        return ofCaller().loop.inEventLoop();
+    }
 
     @Override
     public NettyRuntime ofCaller() {
@@ -83,7 +89,7 @@ final class NettyRuntime implements ClientRuntime {
     /// ever.
     private final class LoopFuture<T> extends CompletableFuture<T> {
 
-@Override
+        @Override
         public <U> CompletableFuture<U> newIncompleteFuture() {
             return new LoopFuture<>();
         }

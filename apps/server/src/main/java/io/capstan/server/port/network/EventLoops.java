@@ -1,10 +1,10 @@
 package io.capstan.server.port.network;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /// clients and peers are spread over the others; if there is only one loop, it serves them too, and
 /// frames reach the host without changing threads.
 public final class EventLoops implements AutoCloseable {
-    
+
     public static final int MAX = 16;
 
     public static final int DEFAULT = 1;
@@ -39,7 +39,8 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /// A port whose connections are spread over the [#sessionLoops].
-    public ListeningSocket listeningSocketOnSessionLoops(int backlog, Consumer<SocketChannel> accept) {
+    public ListeningSocket listeningSocketOnSessionLoops(
+            int backlog, Consumer<SocketChannel> accept) {
         return new ListeningSocket(transport, connections, backlog, accept);
     }
 
@@ -49,7 +50,7 @@ public final class EventLoops implements AutoCloseable {
         return all;
     }
 
-EventLoopGroup connections() {
+    EventLoopGroup connections() {
         return connections;
     }
 

@@ -1,12 +1,12 @@
 package io.capstan.server.port.network;
 
-import java.util.List;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.RequestPort;
 import io.netty.channel.EventLoop;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,9 +35,13 @@ final class LocalClients implements LocalNode {
 
     @Override
     public EventLoop loop() {
-        return loops.hostLoop(); }
+        return loops.hostLoop();
+    }
 
-@Override public List<EventLoop> sessionLoops() { return loops.sessionLoops(); }
+    @Override
+    public List<EventLoop> sessionLoops() {
+        return loops.sessionLoops();
+    }
 
     @Override
     public Optional<RequestPort> requestPort() {

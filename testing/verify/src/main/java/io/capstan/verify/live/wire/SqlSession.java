@@ -27,7 +27,7 @@ public final class SqlSession implements WireSession, TransactionWorkload.Rows {
 
     private final Connection connection;
 
-    SqlSession(Address node, String mode, Duration timeout) {
+    public SqlSession(Address node, String mode, Duration timeout) {
         Properties settings = new Properties();
         settings.setProperty("user", "capstan");
         settings.setProperty("sslmode", "disable");
@@ -62,7 +62,7 @@ public final class SqlSession implements WireSession, TransactionWorkload.Rows {
     public Map<String, String> getAll(List<String> keys) {
         return query(
                 "SELECT k, v FROM verify WHERE k IN (?" + ", ?".repeat(keys.size() - 1) + ")",
-                keys.toArray(String[]::new));
+                keys.toArray());
     }
 
     @Override
@@ -164,7 +164,7 @@ public final class SqlSession implements WireSession, TransactionWorkload.Rows {
     }
 
     /// The last column of each row, by its first.
-    private Map<String, String> query(String sql, String... parameters) {
+    public Map<String, String> query(String sql, Object... parameters) {
         try (PreparedStatement statement = prepare(sql, parameters);
                 ResultSet rows = statement.executeQuery()) {
             Map<String, String> found = new TreeMap<>();
@@ -178,7 +178,7 @@ public final class SqlSession implements WireSession, TransactionWorkload.Rows {
         }
     }
 
-    private int update(String sql, String... parameters) {
+    public int update(String sql, Object... parameters) {
         try (PreparedStatement statement = prepare(sql, parameters)) {
             return statement.executeUpdate();
         } catch (SQLException e) {
@@ -186,9 +186,9 @@ public final class SqlSession implements WireSession, TransactionWorkload.Rows {
         }
     }
 
-    private PreparedStatement prepare(String sql, String... parameters) throws SQLException {
+    private PreparedStatement prepare(String sql, Object... parameters) throws SQLException {
         PreparedStatement statement = connection.prepareStatement(sql);
-        for (int i = 0; i < parameters.length; i++) statement.setString(i + 1, parameters[i]);
+        for (int i = 0; i < parameters.length; i++) statement.setObject(i + 1, parameters[i]);
         return statement;
     }
 

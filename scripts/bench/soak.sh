@@ -1,0 +1,107 @@
+#!/usr/bin/env bash
+# Runs three nodes for a long time on more data than their caches hold, and plots the run. Needs Linux, psql, curl and about 30 GB.
+#   scripts/bench/soak.sh [MINUTES [ROWS [PAUSE-MS [FOLDER]]]]     (60, 20000000, 0, .capstan/soak)
+#
+# Each node has a heap of 2 GiB, and caches of a fifth of the rows' size together. 21 clients of SQL, the native port, CQL, DynamoDB
+# and etcd check every write that was acknowledged; each pauses for PAUSE-MS after a step. After a tenth of the time a table with a
+# tenth as many rows is dropped, after a fifth a backup begins, and after a third a node is killed for half a minute.
+#
+# It fails if a write is lost, a node ends by itself, a leader is lost without a fault, or heap, open files or space still grow.
+# FOLDER gets the plot soak.svg, the samples and the nodes' logs.
+set -eu
+here=$(cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+seconds=$((${1:-60} * 60)) rows=${2:-20000000} pause=${3:-0} with_gateways='cql dynamodb etcd'
+. "$here/cluster.sh"
+. "$root/scripts/jdk25.sh"
+require_jdk25
+results=${4:-$root/.capstan/soak}
+mkdir -p "$results"
+samples=$results/samples
+: >"$samples"
+trap 'end_nodes; cp "$work"/*.log "$results" || true; [ -n "${KEEP:-}" ] || rm -rf "$work"' EXIT
+
+event() {
+    said "$*"
+    echo "$EPOCHSECONDS event $*" >>"$samples"
+}
+
+sql() { psql -Xq -v ON_ERROR_STOP=1 "$(sql_url 1 2 3)" "$@"; }
+
+# Rows of 120 bytes, which hardly compress.
+load() { # TABLE ROWS
+    base64 -w 104 /dev/urandom | awk -v rows="$2" -v table="$1" '
+        { print NR "\t0\t" $0 }
+        NR % 1000000 == 0 { print table ": " NR " rows" >"/dev/stderr" }
+        NR >= rows { exit }' |
+        sql -1 -c "CREATE TABLE $1 (id int PRIMARY KEY, balance bigint, note text)" -c "COPY $1 FROM STDIN"
+    said "loaded $2 rows into $1"
+}
+
+addresses() { # PORT
+    sed -n "s/^ready .* $1=\([^ ]*\).*/\1/p" "$work"/n?.out | paste -sd,
+}
+
+sample() { # NODE
+    kill -0 "${pid[$1]}" 2>/dev/null || fail "n$1 has ended by itself: $(tail -n 5 "$work/n$1.log")"
+    local files=("/proc/${pid[$1]}/fd"/*)
+    {
+        echo "files n$1 ${#files[@]}"
+        du -sm "$work/n$1" 2>/dev/null | awk -v node="n$1" '{ print "space", node, $1 }'
+        awk -v node="n$1" '/^VmRSS/ { print "resident", node, $2 / 1024 }' "/proc/${pid[$1]}/status"
+        curl -s -m 5 "http://127.0.0.1:$(admin_port "${native[$1]}")/metrics" | awk -v node="n$1" '
+            /^jvm_memory_used_bytes.*Old Gen/ { print "heap", node, $NF / 1048576 }
+            /^capstan_replication_failovers_total/ { print "failovers", node, $NF }'
+    } | sed "s/^/$EPOCHSECONDS /" >>"$samples"
+}
+
+# Samples these nodes until so many seconds of the run are over. Without a concurrent collection now and then, the old
+# generation would show garbage as growth.
+run_until() { # SECONDS NODE...
+    local n
+    while ((EPOCHSECONDS - began < $1)); do
+        kill -0 "$clients" 2>/dev/null || wait "$clients" || fail "the clients have ended: $(head -n 5 "$work/clients.log")"
+        for n in "${@:2}"; do sample "$n"; done
+        if ((++rounds % 12 == 0)); then
+            for n in "${@:2}"; do "$JDK25/bin/jcmd" "${pid[$n]}" GC.run >/dev/null; done
+            said "steps per second:$(grep ' rate ' "$samples" | tail -n 5 | awk '{ printf " %s %d", $3, $4 }')"
+        fi
+        sleep 10
+    done
+}
+
+cache=$((rows * 12 / 1048576 + 1))MiB
+node_options="${CAPSTAN_JAVA_OPTS:-} -Xms2g -Xmx2g -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent"
+CAPSTAN_JAVA_OPTS=$node_options begin_cluster --set "storage.row_cache=$cache" --set "storage.block_cache=$cache" \
+    --set etcd.auto_compaction_revisions=10000
+machine
+load accounts "$rows"
+load obsolete "$((rows / 10))"
+
+"$JDK25/bin/java" -Xmx256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
+    -cp "$(cat "$root/.capstan/$(cat "$root/.capstan/current")/classpath")" io.capstan.verify.live.soak.SoakLoad \
+    "$seconds" "$rows" "$pause" "$servers" "$(addresses sql)" "$(addresses cql)" "$(addresses dynamodb)" "$(addresses etcd)" \
+    >>"$samples" 2>"$work/clients.log" &
+clients=$! background+=" $!" began=$EPOCHSECONDS rounds=0
+
+run_until $((seconds / 10)) 1 2 3
+event drop
+sql -c 'DROP TABLE obsolete'
+run_until $((seconds / 5)) 1 2 3
+event backup
+"$capstan" backup create "$work/backup" --server "$servers" >"$work/backup.log" 2>&1 &
+backup=$! background+=" $!"
+run_until $((seconds / 3)) 1 2 3
+event kill
+kill_node 3
+run_until $((EPOCHSECONDS - began + 30)) 1 2
+CAPSTAN_JAVA_OPTS=$node_options start_node 3
+echo "$EPOCHSECONDS restarted" >>"$samples"
+run_until "$seconds" 1 2 3
+
+said "reading back all writes"
+awk -f "$here/soak-plot.awk" "$samples" >"$results/soak.svg"
+wait "$clients" || fail "$(head -n 5 "$work/clients.log")"
+wait "$backup" || fail "the backup has failed: $(tail -n 3 "$work/backup.log")"
+"$capstan" backup verify "$work/backup"
+said "every acknowledged write is there; the plot is $results/soak.svg"
+awk -v seconds="$seconds" -f "$here/statistics.awk" -f "$here/soak-verdict.awk" "$samples"

@@ -1,0 +1,54 @@
+package io.capstan.verify.live.soak;
+
+import io.capstan.client.net.Address;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.ClientBuilder;
+import io.capstan.core.policy.Frontend;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/// The clients of `scripts/bench/soak.sh`. Arguments: seconds, accounts, the pause in milliseconds,
+/// and the nodes' addresses for the native port, SQL, CQL, DynamoDB and etcd.
+///
+/// It prints lines of a Unix time, `rate`, a port and its steps per second.
+public final class SoakLoad {
+    private static final int SAMPLE_SECONDS = 10;
+
+    private SoakLoad() {}
+
+    public static void main(String[] words) throws InterruptedException {
+        Map<Frontend, List<Address>> ports = new EnumMap<>(Frontend.class);
+        int next = 4;
+        for (Frontend frontend :
+                List.of(Frontend.SQL, Frontend.CQL, Frontend.DYNAMODB, Frontend.ETCD))
+            ports.put(frontend, Address.parseAll(words[next++]));
+        ClientBuilder builder = CapstanClient.builder();
+        Address.parseAll(words[3]).forEach(node -> builder.contact(node.toString()));
+        try (CapstanClient client = builder.build()) {
+            var load =
+                    new MixedLoad(
+                            client,
+                            ports,
+                            Integer.parseInt(words[1]),
+                            why -> print("failure " + why));
+            load.start(Duration.ofMillis(Long.parseLong(words[2])));
+            print("begin");
+            for (long left = Long.parseLong(words[0]); left > 0; left -= SAMPLE_SECONDS) {
+                Thread.sleep(Duration.ofSeconds(SAMPLE_SECONDS));
+                load.takeSteps()
+                        .forEach((port, steps) ->
+                                print("rate " + port + " " + (double) steps / SAMPLE_SECONDS));
+            }
+            load.stop();
+            load.verify();
+        }
+    }
+
+    @SuppressWarnings("SystemOut") // The script reads it.
+    private static void print(String line) {
+        System.out.println(Instant.now().getEpochSecond() + " " + line);
+    }
+}
