@@ -1,6 +1,7 @@
 package io.capstan.server.port.network;
 
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -24,11 +25,17 @@ public final class Transport implements AutoCloseable {
     private static final long STACK_BYTES = 8 << 20;
 
     private final boolean epoll = Epoll.isAvailable();
-    private final EventLoopGroup liveness = group("capstan-live", 1);
-    private final EventLoopGroup admin = group("capstan-admin", 1);
+    private final IoHandlerFactory handlers =
+            epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    private final EventLoopGroup liveness = group("capstan-live", 1, handlers);
+    private final EventLoopGroup admin = group("capstan-admin", 1, handlers);
     private final NameLookup names = new NameLookup();
 
     EventLoopGroup group(String name, int threads) {
+        return group(name, threads, SlowCores.of(handlers));
+    }
+
+    private static EventLoopGroup group(String name, int threads, IoHandlerFactory handlers) {
         return new MultiThreadIoEventLoopGroup(
                 threads,
                 new DefaultThreadFactory(name, true) {
@@ -38,7 +45,7 @@ public final class Transport implements AutoCloseable {
                                 threadGroup, task, threadName, STACK_BYTES);
                     }
                 },
-                epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                handlers);
     }
 
     /// Creates 1 to [EventLoops#MAX] event loops for the node of this name. Close them before this

@@ -1,0 +1,95 @@
+package io.capstan.server.port.network;
+
+import io.netty.channel.IoHandle;
+import io.netty.channel.IoHandler;
+import io.netty.channel.IoHandlerContext;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.IoRegistration;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.concurrent.locks.LockSupport;
+
+/// Makes each event loop as slow as a fraction of a core, so that a small machine can show how a
+/// node scales. For tests: `-Dcapstan.test.loopPercent=10`.
+///
+/// A loop sleeps in proportion to the processor time that it has just used. Waiting earns it
+/// nothing, as on a real core.
+final class SlowCores {
+    private static final int FULL_SPEED = 100;
+    private static final int PERCENT =
+            Math.clamp(Integer.getInteger("capstan.test.loopPercent", FULL_SPEED), 1, FULL_SPEED);
+
+    static final boolean ARE_ON = PERCENT < FULL_SPEED;
+
+    /// A shorter sleep would be inexact; it is added to the next one.
+    private static final long MIN_SLEEP_NANOS = 200_000;
+
+    /// Loading classes would otherwise stop a new node for longer than its peers wait.
+    private static final long MAX_SLEEP_NANOS = 400_000_000;
+
+    private static final ThreadLocal<SlowCores> OF_THREAD = ThreadLocal.withInitial(SlowCores::new);
+
+    private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    private long usedNanos = threads.getCurrentThreadCpuTime();
+    private long owedNanos;
+
+    private SlowCores() {}
+
+    /// Loops that sleep before they look at their sockets.
+    static IoHandlerFactory of(IoHandlerFactory fast) {
+        return ARE_ON ? loop -> new SlowHandler(fast.newHandler(loop)) : fast;
+    }
+
+    /// Returns when a slow core would have done this thread's work so far.
+    static void catchUp() {
+        if (ARE_ON) OF_THREAD.get().sleep();
+    }
+
+    private void sleep() {
+        long used = threads.getCurrentThreadCpuTime();
+        owedNanos += (used - usedNanos) * (FULL_SPEED - PERCENT) / PERCENT;
+        usedNanos = used;
+        if (owedNanos < MIN_SLEEP_NANOS) return;
+        long until = System.nanoTime() + Math.min(owedNanos, MAX_SLEEP_NANOS);
+        while ((owedNanos = until - System.nanoTime()) > 0) LockSupport.parkNanos(owedNanos);
+        usedNanos = threads.getCurrentThreadCpuTime();
+    }
+
+    private record SlowHandler(IoHandler fast) implements IoHandler {
+        @Override
+        public int run(IoHandlerContext context) {
+            catchUp();
+            return fast.run(context);
+        }
+
+        @Override
+        public void initialize() {
+            fast.initialize();
+        }
+
+        @Override
+        public void prepareToDestroy() {
+            fast.prepareToDestroy();
+        }
+
+        @Override
+        public void destroy() {
+            fast.destroy();
+        }
+
+        @Override
+        public IoRegistration register(IoHandle handle) throws Exception {
+            return fast.register(handle);
+        }
+
+        @Override
+        public void wakeup() {
+            fast.wakeup();
+        }
+
+        @Override
+        public boolean isCompatible(Class<? extends IoHandle> type) {
+            return fast.isCompatible(type);
+        }
+    }
+}
