@@ -100,13 +100,18 @@ public final class SqlTableNames {
     }
 
     private static SqlCatalog catalog(CapstanClient client, String database) {
+        return catalog(client, database, ANY_REPLICA);
+    }
+
+    /// It is read outside a transaction.
+    public static SqlCatalog catalog(CapstanClient client, String database, ReadOptions level) {
         Bytes prefix = StorageKeys.CATALOG_ENTRIES;
         List<CatalogEntry> entries = new ArrayList<>();
-        client.table(KeyspaceNames.ofDatabase(database), ANY_REPLICA)
+        client.table(KeyspaceNames.ofDatabase(database), level)
                 .scan(
                         prefix,
                         prefix.prefixEnd(),
-                        ANY_REPLICA,
+                        level,
                         row -> {
                             if (StoredCatalog.isEntry(row.key()))
                                 entries.add(CatalogCodec.decode(row.value()));

@@ -27,11 +27,15 @@ import io.capstan.json.JsonObject;
 import io.capstan.node.Protocols;
 import io.capstan.node.control.TableCreation;
 import io.capstan.node.control.copy.CopyableTables;
+import io.capstan.server.postgres.KeyspaceConversion;
+import io.capstan.sql.error.SqlException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -92,8 +96,16 @@ final class TableAlterCommand implements Callable<Integer> {
         }
         if (flags.given().isEmpty())
             throw server.usage("name an option to change, such as --replicas 5");
-        return server.withClient(
-                terminal, "repeat the command to wait for the change", this::alter);
+        try {
+            return server.withClient(
+                    terminal, "repeat the command to wait for the change", this::alter);
+        } catch (SqlException failure) {
+            terminal.err().println("capstan table alter: " + failure.getMessage());
+            Stream.of(failure.detail(), failure.hint())
+                    .filter(Objects::nonNull)
+                    .forEach(terminal.err()::println);
+            return failure.code().equals("08007") ? ExitCode.UNKNOWN : ExitCode.FAILED;
+        }
     }
 
     private int place(CapstanClient client, SortedMap<String, String> options) {
@@ -119,10 +131,13 @@ final class TableAlterCommand implements Callable<Integer> {
         TableEntry old = client.table(name).entry();
         var rules = new CopyRules(Protocols.REGISTRY, name, old.policy());
         boolean copies = rules.needsCopy(flags.given());
+        boolean converts = copies && rules.hasSqlCells();
         PolicyCheck check =
-                copies
-                        ? rules.check(flags.given())
-                        : Protocols.REGISTRY.alter(old.policy(), flags.given());
+                converts
+                        ? rules.checkForSql(flags.given())
+                        : copies
+                                ? rules.check(flags.given())
+                                : Protocols.REGISTRY.alter(old.policy(), flags.given());
         if (!(check instanceof PolicyCheck.Accepted(TablePolicy policy, List<String> notices)))
             throw server.usage(check.toString());
         Placement places =
@@ -130,7 +145,7 @@ final class TableAlterCommand implements Callable<Integer> {
         int oldVoters = client.catalog(ReadOptions.DEFAULT).systemVoters();
         Optional<Directory> directory =
                 Directories.find(client.catalog(ReadOptions.DEFAULT), old.id());
-        if (copies) {
+        if (copies && !converts) {
             Optional<Outcome.Refused> refusal = CopyableTables.refusal(old, directory.isPresent());
             if (refusal.isPresent())
                 throw CapstanException.refused(refusal.get().code(), refusal.get().message());
@@ -139,7 +154,10 @@ final class TableAlterCommand implements Callable<Integer> {
         TableEntry altered =
                 dryRun
                         ? preview(client, old, policy)
-                        : client.alterTable(name, flags.given(), this::showProgress).entry();
+                        : converts
+                                ? convert(client)
+                                : client.alterTable(name, flags.given(), this::showProgress)
+                                        .entry();
         int voters =
                 dryRun
                         ? Math.max(oldVoters, SystemGroupSize.forNodes(policy.replicas()))
@@ -154,10 +172,25 @@ final class TableAlterCommand implements Callable<Integer> {
                                         altered,
                                         card(altered, places, voters, directory)));
         notices.forEach(notice -> terminal.err().println("note: " + notice));
-        if (copies && FeedSupport.obstacle(policy).isPresent())
+        if (copies && !converts && FeedSupport.obstacle(policy).isPresent())
             terminal.err()
                     .println("note: such a table has no feed, so it cannot be copied online again");
         return ExitCode.OK;
+    }
+
+    /// The statement's cards are left out, since this command prints its own.
+    private TableEntry convert(CapstanClient client) {
+        String keyspace =
+                KeyspaceConversion.run(
+                        client,
+                        name,
+                        flags.given(),
+                        notice -> {
+                            if (notice.lines().count() == 1)
+                                terminal.err().println("note: " + notice);
+                        });
+        terminal.err().println("note: the rows are now in " + keyspace);
+        return client.table(keyspace).entry();
     }
 
     private static TableEntry preview(CapstanClient client, TableEntry old, TablePolicy policy) {

@@ -38,7 +38,20 @@ public record CopyRules(ProtocolRegistry protocols, String table, TablePolicy fr
                                 .result(List.of(new TreeMap<String, String>())));
     }
 
-    private boolean hasSqlCells() {
+    /// The policy that SQL's conversion would give a table that [has its cells][#hasSqlCells].
+    public PolicyCheck checkForSql(Map<String, String> changes) {
+        Map<String, String> options = options(changes);
+        if (protocols.check(options) instanceof PolicyCheck.Accepted withCells) return withCells;
+        options.replace("conflict", "cells", "lww");
+        options.replace("partitioning", "prefix", "hash");
+        if (!changes.containsKey("consistency")
+                && protocols.check(options) instanceof PolicyCheck.Refused)
+            options.remove("consistency");
+        return protocols.check(options);
+    }
+
+    /// Whether only SQL can copy the table.
+    public boolean hasSqlCells() {
         return table.startsWith(SQL_PREFIX) && conflictOf(from) == ConflictRule.CELLS;
     }
 

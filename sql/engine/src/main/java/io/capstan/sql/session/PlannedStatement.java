@@ -9,7 +9,9 @@ import io.capstan.sql.ddl.ConcurrentIndexes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.StatementText;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
@@ -18,6 +20,7 @@ import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.transaction.IndexFilling;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import java.util.List;
@@ -176,6 +179,8 @@ final class PlannedStatement implements PreparedStatement {
         if (statement instanceof Ddl ddl && ConcurrentIndexes.handles(ddl) && !needsOneStep(ddl))
             return new OnlineSession(session).run(ddl);
         if (!StatementPlanner.needsStore(statement)) return currentPlan().run(parameters);
+        if (statement instanceof Ddl.AlterTable alter && needsCommitBefore(alter))
+            session.runner().commit();
         StatementRunner.Mode mode = mode(last);
         StatementResult result =
                 hasRun(session.runner().run(mode, () -> attempt(parameters, mode)));
@@ -183,6 +188,21 @@ final class PlannedStatement implements PreparedStatement {
                 && (statement instanceof Ddl.CreateIndex || statement instanceof Ddl.Reindex))
             new IndexFilling(context.database()).completeLatest(context.settings()::notice);
         return result;
+    }
+
+    /// A conversion cannot copy an available table that its transaction has used. In scripts for
+    /// release 0.3, the earlier statements of a message had taken effect on such a table at once.
+    private boolean needsCommitBefore(Ddl.AlterTable alter) {
+        SqlTransaction started = context.state().started();
+        return started != null
+                && !context.state().isInBlock()
+                && !context.routines().isRunning()
+                && context.state().canSuspend()
+                && !started.writesBesideAvailableRows()
+                && alter.actions().stream().allMatch(AlterAction.SetOptions.class::isInstance)
+                && context.names().find(alter.name()).orElse(null) instanceof TableDefinition table
+                && table.hasCells()
+                && !started.schema().isUntouched(table);
     }
 
     private boolean needsOneStep(Ddl ddl) {

@@ -11,6 +11,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.Row;
+import io.capstan.sqlstore.SqlTableNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -146,5 +147,30 @@ abstract class PolicyCases {
                 client.dropTable("pairs");
             }
         }
+    }
+
+    @Test
+    void scriptsForWholeRowsStillAlterANewQuorumTable() throws SQLException {
+        run(
+                connection,
+                "create table visits (id int primary key, n int) with (replication = 'quorum', shards = 1)");
+        run(connection, "insert into visits values (1, 1); alter table visits set (shards = 2)");
+        for (String option : List.of("replication multi_primary", "ttl 1h")) {
+            try (CapstanClient client = cluster.javaClient()) {
+                String stored =
+                        SqlTableNames.read(client, client.tables()).entrySet().stream()
+                                .filter(each -> each.getValue().endsWith("/visits"))
+                                .findFirst()
+                                .orElseThrow()
+                                .getKey();
+                assertThat(cluster.runCommand("table alter " + stored + " --" + option))
+                        .contains("altered");
+            }
+            run(connection, "update visits set n = n + 1 where id = 1");
+            assertThat(run(connection, "select reloptions from pg_class where relname = 'visits'"))
+                    .contains(option.replace(' ', '='));
+        }
+        assertThat(run(connection, "select n from visits")).isEqualTo("3");
+        run(connection, "drop table visits");
     }
 }

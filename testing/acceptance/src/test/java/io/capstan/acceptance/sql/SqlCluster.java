@@ -3,9 +3,13 @@ package io.capstan.acceptance.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.OtherPrograms;
+import io.capstan.cli.Capstan;
+import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.server.local.LocalCluster;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -91,5 +95,18 @@ final class SqlCluster implements AutoCloseable {
     @Override
     public void close() {
         nodes.close();
+    }
+
+    /// Runs a command of `capstan`, which must succeed, and returns all that it printed.
+    String runCommand(String words) {
+        var printed = new StringWriter();
+        var out = new PrintWriter(printed, true);
+        int code =
+                Capstan.run(
+                        new Terminal(out, out, false),
+                        (words + " --server " + nodes.entries().getFirst().address())
+                                .split(" ", -1));
+        assertThat(code).as(printed.toString()).isZero();
+        return printed.toString();
     }
 }

@@ -707,10 +707,13 @@ public final class SqlTransaction {
         commitWithAvailableRows(schema::commit);
     }
 
+    public boolean writesBesideAvailableRows() {
+        return writesOrLocks() || quorumWrites.mayHaveOtherWrites();
+    }
+
     private void commitWithAvailableRows(Runnable commitStore) {
         if (!holdsAvailableRows()) commitStore.run();
-        else if (writesOrLocks() || quorumWrites.mayHaveOtherWrites())
-            availableWrites().commitWith(commitStore);
+        else if (writesBesideAvailableRows()) availableWrites().commitWith(commitStore);
         else availableWrites().commitAlone(commitStore);
     }
 
