@@ -206,7 +206,8 @@ public final class NodeRunner implements AutoCloseable {
                             clock,
                             new SystemEntropy(),
                             GatewayPrograms.all(),
-                            memory);
+                            memory,
+                            loops.forTurns());
             NodeMetrics metrics = telemetry.metrics();
             metrics.registerCounter(
                     NodeMetrics.ExternalCounter.FRAMES_DROPPED, sockets, NettyNetwork::dropped);

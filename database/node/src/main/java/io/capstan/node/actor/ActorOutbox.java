@@ -1,5 +1,6 @@
 package io.capstan.node.actor;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
@@ -10,6 +11,7 @@ import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.core.wire.Codec;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.Message;
@@ -21,6 +23,7 @@ import io.capstan.kernel.log.SnapshotChunk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The effects that one actor has requested in the current turn, by kind, in order. The lists are
 /// cleared and reused every turn.
@@ -30,8 +33,17 @@ import java.util.List;
 public final class ActorOutbox<M extends Message> implements Outbox<M> {
     public record PersistRecord(long ticket, LogRecord record) {}
 
-    /// `ticket` 0: the message waits for nothing.
-    public record SendMessage<M extends Message>(long ticket, ActorAddress to, M message) {}
+    /// `ticket` 0: the message waits for nothing. `body`: null until it is encoded.
+    public record SendMessage<M extends Message>(
+            long ticket, ActorAddress to, M message, @Nullable Bytes body) {
+        SendMessage(long ticket, ActorAddress to, M message) {
+            this(ticket, to, message, null);
+        }
+
+        SendMessage<M> encoded(Codec<M> codec) {
+            return new SendMessage<>(ticket, to, message, codec.encode(message));
+        }
+    }
 
     public record AnswerQuery(RequestId id, Position notBefore, ReplicaEvidence evidence) {}
 
@@ -76,13 +88,13 @@ public final class ActorOutbox<M extends Message> implements Outbox<M> {
     public VectorClock forgottenKeys = VectorClock.EMPTY;
 
     private final ActorAddress owner;
-    private final TicketSequence tickets;
+    final Stripe stripe;
     private final Timers timers;
     private long nowNanos;
 
-    public ActorOutbox(ActorAddress owner, TicketSequence tickets, Timers timers) {
+    public ActorOutbox(ActorAddress owner, Stripes stripes, Timers timers) {
         this.owner = owner;
-        this.tickets = tickets;
+        stripe = stripes.of(owner.shard());
         this.timers = timers;
     }
 
@@ -108,7 +120,7 @@ public final class ActorOutbox<M extends Message> implements Outbox<M> {
 
     @Override
     public long persist(LogRecord record) {
-        long ticket = tickets.next();
+        long ticket = stripe.nextTicket();
         persists.add(new PersistRecord(ticket, record));
         return ticket;
     }
@@ -162,14 +174,14 @@ public final class ActorOutbox<M extends Message> implements Outbox<M> {
 
     @Override
     public long fetch(FetchRequest what) {
-        long ticket = tickets.next();
+        long ticket = stripe.nextTicket();
         fetches.add(new Fetch(ticket, what));
         return ticket;
     }
 
     @Override
     public long installChunk(SnapshotChunk chunk) {
-        long ticket = tickets.next();
+        long ticket = stripe.nextTicket();
         installs.add(new InstallChunk(ticket, chunk));
         return ticket;
     }
@@ -186,12 +198,13 @@ public final class ActorOutbox<M extends Message> implements Outbox<M> {
 
     @Override
     public void schedule(Timer timer, Duration after) {
-        timers.schedule(owner, timer, nowNanos + after.toNanos());
+        long atNanos = nowNanos + after.toNanos();
+        stripe.onHost(() -> timers.schedule(owner, timer, atNanos));
     }
 
     @Override
     public void cancel(Timer timer) {
-        timers.cancel(owner, timer);
+        stripe.onHost(() -> timers.cancel(owner, timer));
     }
 
     @Override

@@ -36,6 +36,8 @@ public final class ActorSlot<M extends Message> {
     private final RunQueue runQueue;
     private ArrayDeque<ActorInput<M>> inputs = new ArrayDeque<>();
     private ArrayDeque<ActorInput<M>> stepping = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> preparations = new ArrayDeque<>(0);
+    private boolean isQueued;
     private @Nullable Throwable failure;
 
     public ActorSlot(
@@ -60,8 +62,30 @@ public final class ActorSlot<M extends Message> {
     /// Queues an input for the next step. An actor that has stopped takes none.
     public void offer(ActorInput<M> input) {
         if (failure != null) return;
-        if (inputs.isEmpty()) runQueue.add(this);
+        enqueue();
         inputs.add(input);
+    }
+
+    /// Queues work that may offer inputs, for the loop that runs the next step.
+    public void beforeNextStep(Runnable preparation) {
+        if (failure != null) return;
+        enqueue();
+        preparations.add(preparation);
+    }
+
+    private void enqueue() {
+        stripe().checkOwner();
+        if (isQueued) return;
+        isQueued = true;
+        stripe().onHost(() -> runQueue.add(this));
+    }
+
+    public Stripe stripe() {
+        return out.stripe;
+    }
+
+    public int waitingInputs() {
+        return inputs.size() + preparations.size();
     }
 
     /// Why the actor has stopped for good; null while it runs.
@@ -73,11 +97,14 @@ public final class ActorSlot<M extends Message> {
     public void stop(Throwable why) {
         failure = why;
         inputs.clear();
+        preparations.clear();
         out.clear();
     }
 
     /// Passes all waiting inputs to the actor. Returns false if it failed.
     public boolean step(CurrentTime now, HostObserver observer) {
+        while (!preparations.isEmpty()) preparations.remove().run();
+        isQueued = false;
         ArrayDeque<ActorInput<M>> waiting = inputs;
         inputs = stepping;
         stepping = waiting;
@@ -93,6 +120,7 @@ public final class ActorSlot<M extends Message> {
             }
             observer.inputHandled(address, actor, input);
         }
+        if (stripe().isLent()) out.sends.replaceAll(send -> send.encoded(messageFormat.codec()));
         return true;
     }
 }

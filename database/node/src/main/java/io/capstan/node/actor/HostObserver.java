@@ -30,7 +30,8 @@ public interface HostObserver {
     /// carry it.
     default void turnBegan(HybridTime now) {}
 
-    /// An actor, a replica's or one of the node's own, has processed one input.
+    /// An actor, a replica's or one of the node's own, has processed one input. Only this method is
+    /// called on any loop, and on several at once.
     default void inputHandled(ActorAddress actor, Actor<?> stepped, ActorInput<?> input) {}
 
     /// A command was applied to the store of this replica, or refused by it (expired, forgotten,

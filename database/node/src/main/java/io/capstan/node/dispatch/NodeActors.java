@@ -19,7 +19,7 @@ import io.capstan.membership.liveness.LivenessMessage;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.RunQueue;
-import io.capstan.node.actor.TicketSequence;
+import io.capstan.node.actor.Stripes;
 import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.CatalogFetcher;
 import io.capstan.node.catalog.CatalogPublisher;
@@ -58,7 +58,7 @@ public final class NodeActors {
             ReplicaReplacer replicaReplacer,
             EpochKeeper epochKeeper,
             TransactionCoordinator<NoMessage> coordinator,
-            TicketSequence tickets,
+            Stripes stripes,
             Timers timers,
             RunQueue ready) {
         this.liveness = liveness;
@@ -72,24 +72,24 @@ public final class NodeActors {
                         liveness,
                         new ActorSlot.MessageFormat<>(
                                 LivenessCodec.INSTANCE, Envelope.LIVENESS, Priority.LIVENESS),
-                        new ActorOutbox<>(address, tickets, timers),
+                        new ActorOutbox<>(address, stripes, timers),
                         ready);
-        catalogPublisherSlot = localActor(self, 1, catalogPublisher, tickets, timers, ready);
-        catalogFetcherSlot = localActor(self, 2, catalogFetcher, tickets, timers, ready);
-        operationsSlot = localActor(self, 3, operations, tickets, timers, ready);
-        jobRunnerSlot = localActor(self, 4, jobRunner, tickets, timers, ready);
-        replicaReplacerSlot = localActor(self, 5, replicaReplacer, tickets, timers, ready);
+        catalogPublisherSlot = localActor(self, 1, catalogPublisher, stripes, timers, ready);
+        catalogFetcherSlot = localActor(self, 2, catalogFetcher, stripes, timers, ready);
+        operationsSlot = localActor(self, 3, operations, stripes, timers, ready);
+        jobRunnerSlot = localActor(self, 4, jobRunner, stripes, timers, ready);
+        replicaReplacerSlot = localActor(self, 5, replicaReplacer, stripes, timers, ready);
         this.coordinator = coordinator;
-        coordinatorSlot = localActor(self, 6, coordinator, tickets, timers, ready);
+        coordinatorSlot = localActor(self, 6, coordinator, stripes, timers, ready);
         this.epochKeeper = epochKeeper;
-        epochKeeperSlot = localActor(self, 7, epochKeeper, tickets, timers, ready);
+        epochKeeperSlot = localActor(self, 7, epochKeeper, stripes, timers, ready);
     }
 
     private static ActorSlot<NoMessage> localActor(
             NodeId self,
             long number,
             Actor<NoMessage> actor,
-            TicketSequence tickets,
+            Stripes stripes,
             Timers timers,
             RunQueue ready) {
         ActorAddress address = new ActorAddress(self, ShardId.NONE, new ReplicaId(number));
@@ -97,7 +97,7 @@ public final class NodeActors {
                 address,
                 actor,
                 new ActorSlot.MessageFormat<>(NoMessageCodec.INSTANCE, 0, Priority.DATA),
-                new ActorOutbox<>(address, tickets, timers),
+                new ActorOutbox<>(address, stripes, timers),
                 ready);
     }
 

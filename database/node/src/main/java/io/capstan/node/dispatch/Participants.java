@@ -135,7 +135,7 @@ public final class Participants implements HostPart {
 
     /// Sends a command of the node itself to the slot's shard. Nobody waits for its answer.
     private void propose(ReplicaSlot<?> slot, Function<RequestTag, Command> command) {
-        send(slot, OWN_COMMAND_TIMEOUT_MILLIS, command);
+        slot.stripe().onHost(() -> send(slot, OWN_COMMAND_TIMEOUT_MILLIS, command));
     }
 
     private void send(
@@ -162,6 +162,7 @@ public final class Participants implements HostPart {
         requests.router().requested(now, request, 0);
     }
 
+    /// Any loop may call it, so it changes the node only through the replica's stripe.
     private final class SlotContext implements ParticipantContext, DelayedAnswers.Context {
         private final ReplicaSlot<?> slot;
 
@@ -198,7 +199,7 @@ public final class Participants implements HostPart {
 
         @Override
         public void tellLeader(TransactionQuery message, Duration timeout) {
-            send(slot, timeout.toMillis(), _ -> message);
+            slot.stripe().onHost(() -> send(slot, timeout.toMillis(), _ -> message));
         }
 
         @Override
@@ -223,7 +224,7 @@ public final class Participants implements HostPart {
 
         @Override
         public void startRead(Readers.Job job, Consumer<Result> then) {
-            reads.start(job, then);
+            reads.startFrom(slot.stripe(), job, then);
         }
 
         @Override
@@ -244,20 +245,30 @@ public final class Participants implements HostPart {
 
         @Override
         public void requestTicks() {
+            if (!ticking.contains(slot)) slot.stripe().onHost(this::startTicks);
+        }
+
+        private void startTicks() {
             if (ticking.add(slot))
                 nextTickNanos = Math.min(nextTickNanos, now().monotonicNanos() + TICK_NANOS);
         }
 
         @Override
         public void resolve(PartInDoubt part) {
-            actors.coordinator.resolve(part);
-            requests.fireNow(actors.coordinatorSlot, TransactionCoordinator.RECOVER);
+            recover(() -> actors.coordinator.resolve(part));
         }
 
         @Override
         public void finish(UnfinishedCommit commit) {
-            actors.coordinator.finish(slot.shard(), commit);
-            requests.fireNow(actors.coordinatorSlot, TransactionCoordinator.RECOVER);
+            recover(() -> actors.coordinator.finish(slot.shard(), commit));
+        }
+
+        private void recover(Runnable tellCoordinator) {
+            slot.stripe()
+                    .onHost(() -> {
+                        tellCoordinator.run();
+                        requests.fireNow(actors.coordinatorSlot, TransactionCoordinator.RECOVER);
+                    });
         }
     }
 }

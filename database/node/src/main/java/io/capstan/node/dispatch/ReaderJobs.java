@@ -4,11 +4,14 @@ import io.capstan.core.request.Result;
 import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
+import io.capstan.node.actor.Stripe;
+import io.capstan.node.actor.Stripes;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 
 /// The reads that the node has given to its [Readers]. Their results are inputs: they wait for the
 /// next turn.
@@ -21,19 +24,36 @@ public final class ReaderJobs implements HostPart {
     private final Readers readers;
     private final Map<Long, Consumer<Result>> open = new LinkedHashMap<>();
     private final ArrayDeque<Finished> finished = new ArrayDeque<>();
+    private final Stripes stripes;
+
+    /// Counts the jobs that wait for the end of a phase.
+    private final LongUnaryOperator addStarting;
+
     private long lastTicket;
 
-    public ReaderJobs(Readers readers) {
+    public ReaderJobs(Readers readers, Stripes stripes) {
+        this.stripes = stripes;
+        addStarting = stripes.loops().newCounter();
         this.readers = readers;
     }
 
     boolean hasRoom() {
-        return open.size() < MAX_OPEN;
+        return open.size() + addStarting.applyAsLong(0) < MAX_OPEN;
     }
 
     void start(Readers.Job job, Consumer<Result> then) {
+        stripes.checkHost();
         open.put(++lastTicket, then);
         readers.start(lastTicket, job);
+    }
+
+    /// For the owner of the stripe. The host runs `then`.
+    public void startFrom(Stripe stripe, Readers.Job job, Consumer<Result> then) {
+        long _ = addStarting.applyAsLong(1);
+        stripe.onHost(() -> {
+            long _ = addStarting.applyAsLong(-1);
+            start(job, then);
+        });
     }
 
     public void finished(long ticket, Result result) {

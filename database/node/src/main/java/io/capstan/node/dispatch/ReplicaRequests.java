@@ -11,9 +11,11 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Envelope;
+import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogChangeReads;
@@ -79,6 +81,7 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
 
     /// Gives the request to the replica of its shard, or refuses it.
     public void offer(Request request) {
+        requests.stripes().checkHost();
         ReplicaSlot<?> slot = replicas.of(request.shard());
         Outcome refused = slot == null ? noReplicaHere(request.shard()) : refusal(slot, request);
         if (slot == null || refused != null) {
@@ -96,7 +99,24 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
             catalogChanges.requested(request);
             if (request.operation() instanceof FeedPoll poll)
                 feeds.requested(slot, request.id(), poll, requests.now());
-            else slot.requested(request);
+            else passOn(slot, request);
+        }
+    }
+
+    /// Locks and lookups are work for the replica's loop. But a renewal that has arrived must count
+    /// before the next tick ends its lease.
+    private void passOn(ReplicaSlot<?> slot, Request request) {
+        if (slot.stripe() == requests.stripes().ofHost()
+                || request.operation() instanceof TransactionQuery.RenewLocks)
+            slot.requested(request);
+        else slot.actor.beforeNextStep(() -> passOnLater(slot, request));
+    }
+
+    private void passOnLater(ReplicaSlot<?> slot, Request request) {
+        try {
+            if (slot.waiting.containsSame(request)) slot.requested(request);
+        } catch (MalformedDataException e) {
+            slot.stripe().onHost(() -> requests.malformed(request, e));
         }
     }
 
@@ -200,6 +220,7 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
     @Override
     public void replicaAnswered(
             ReplicaSlot<?> slot, NodeId relay, Request request, Outcome answer) {
+        requests.stripes().checkHost();
         if (feeds.takesOutcome(slot, request.id(), answer)) return;
         if (slot.policy().has(Trait.BYZANTINE) && Attestations.goesToAllVoters(request)) {
             if (!tracer.isIdle()) tracer.replicaAnswered(request.id(), answer);

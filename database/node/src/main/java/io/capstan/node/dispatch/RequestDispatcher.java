@@ -12,6 +12,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.LeaderHint;
+import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.ActorInput;
@@ -20,6 +21,7 @@ import io.capstan.kernel.actor.Timer;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
+import io.capstan.node.actor.Stripes;
 import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogFetcher;
@@ -52,6 +54,7 @@ public final class RequestDispatcher implements RouterContext {
     private final NodeActors actors;
     private final MessageSender messages;
     private final LocalRequests local;
+    private final Stripes stripes;
     private final Timers timers;
     private final HostObserver observer;
     private final RequestTracer tracer;
@@ -73,6 +76,7 @@ public final class RequestDispatcher implements RouterContext {
             MessageSender messages,
             LocalRequests local,
             ReaderJobs reads,
+            Stripes stripes,
             Timers timers,
             Catalog catalog,
             Randomness random,
@@ -86,6 +90,7 @@ public final class RequestDispatcher implements RouterContext {
         this.actors = actors;
         this.messages = messages;
         this.local = local;
+        this.stripes = stripes;
         this.timers = timers;
         this.observer = observer;
         this.tracer = tracer;
@@ -125,7 +130,16 @@ public final class RequestDispatcher implements RouterContext {
     }
 
     public Router router() {
+        stripes.checkHost();
         return router;
+    }
+
+    Stripes stripes() {
+        return stripes;
+    }
+
+    void malformed(Request request, MalformedDataException why) {
+        observer.frameRefused(request.origin(), String.valueOf(why.getMessage()));
     }
 
     public Participants participants() {
@@ -166,6 +180,7 @@ public final class RequestDispatcher implements RouterContext {
 
     /// Makes this timer of one of the node's own actors fire now.
     public void fireNow(ActorSlot<?> slot, Timer timer) {
+        stripes.checkHost();
         timers.schedule(slot.address, timer, now.monotonicNanos());
     }
 
@@ -176,6 +191,7 @@ public final class RequestDispatcher implements RouterContext {
     }
 
     void send(NodeId to, RequestId id, Outcome answer) {
+        stripes.checkHost();
         Outcome outcome = to.isClient() ? NodeNameRewriter.rewrite(answer, catalog) : answer;
         if (!to.isClient() || !local.answer(to, id, outcome)) messages.sendOutcome(to, id, outcome);
     }

@@ -5,6 +5,7 @@ import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.actor.RunQueue;
+import io.capstan.node.actor.Stripes;
 import io.capstan.node.dispatch.ReplicaEvents;
 import io.capstan.node.replica.ReplicaSlot;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.List;
 /// Steps the actors that have inputs ([#run]), and later in the turn carries out their effects
 /// ([#carryOut]).
 final class ActorRunner implements HostPart {
+    private final Stripes stripes;
     private final RunQueue runQueue;
     private final ActorSlot<?> coordinator;
     private final OutboxExecutor outboxes;
@@ -22,6 +24,7 @@ final class ActorRunner implements HostPart {
     private List<ActorSlot<?>> stepped = List.of();
 
     ActorRunner(
+            Stripes stripes,
             RunQueue runQueue,
             ActorSlot<?> coordinator,
             OutboxExecutor outboxes,
@@ -29,6 +32,7 @@ final class ActorRunner implements HostPart {
             ReplicaEvents events,
             Lifecycle lifecycle,
             HostObserver observer) {
+        this.stripes = stripes;
         this.runQueue = runQueue;
         this.coordinator = coordinator;
         this.outboxes = outboxes;
@@ -41,9 +45,13 @@ final class ActorRunner implements HostPart {
     @Override
     public void run(CurrentTime now) {
         stepped = runQueue.take();
-        for (ActorSlot<?> slot : stepped) {
-            if (slot.failure() == null && !slot.step(now, observer)) reportFailure(slot);
-        }
+        stripes.runPhase(
+                stepped, ActorSlot::stripe, ActorSlot::waitingInputs, slot -> step(slot, now));
+    }
+
+    private void step(ActorSlot<?> slot, CurrentTime now) {
+        if (slot.failure() == null && !slot.step(now, observer))
+            slot.stripe().onHost(() -> reportFailure(slot));
     }
 
     @Override

@@ -67,13 +67,14 @@ final class ActorWiring {
                         base.sender,
                         base.local,
                         base.reads,
+                        base.stripes,
                         base.timers,
                         catalog,
                         base.random.stream("router"),
                         base.observer,
                         base.tracer,
                         statistics,
-                        storage.keys.keyring(),
+                        storage.keys.newKeyring(),
                         base.clock.now());
         overload =
                 new OverloadProtection(
@@ -145,7 +146,7 @@ final class ActorWiring {
                         self,
                         new ClientId(base.random.stream("coordinator").nextLong()),
                         new CatalogShardDirectory(catalog, this::fetchCatalog)),
-                base.tickets,
+                base.stripes,
                 base.timers,
                 base.runQueue);
     }

@@ -6,6 +6,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.RunQueue;
+import io.capstan.node.actor.Stripes;
 import io.capstan.node.actor.TicketSequence;
 import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.Catalog;
@@ -33,6 +34,7 @@ final class BaseWiring {
     final Catalog catalog = new Catalog();
     final TicketSequence tickets = new TicketSequence();
     final RunQueue runQueue = new RunQueue();
+    final Stripes stripes;
     final OutdatedReplicas outdated;
     final FolderHistory folder;
     final Identity identity;
@@ -59,6 +61,7 @@ final class BaseWiring {
         this.ports = ports;
         this.observer = observer;
         this.program = program;
+        stripes = new Stripes(ports.loops(), tickets);
         RequiredVersion.refusal(ports.disk(), program.supported())
                 .ifPresent(why -> {
                     throw Invariant.violation("%s", why);
@@ -80,6 +83,6 @@ final class BaseWiring {
         sender = new MessageSender(outgoing);
         local = new LocalRequests(identity.cluster(), clock.hybrid());
         tracer = new RequestTracer(self, observer, sender);
-        reads = new ReaderJobs(ports.readers());
+        reads = new ReaderJobs(ports.readers(), stripes);
     }
 }

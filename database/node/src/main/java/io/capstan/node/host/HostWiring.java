@@ -149,6 +149,7 @@ final class HostWiring {
         RequestExpiry expiry = new RequestExpiry(dispatch.requests);
         StateApplier applier =
                 new StateApplier(
+                        base.stripes,
                         storage.store,
                         storage.log,
                         storage.replicas,
@@ -172,6 +173,7 @@ final class HostWiring {
                         dispatch.overload);
         ActorRunner runner =
                 new ActorRunner(
+                        base.stripes,
                         base.runQueue,
                         dispatch.actors.coordinatorSlot,
                         outboxes,
@@ -190,6 +192,7 @@ final class HostWiring {
                 base.reads,
                 new ActorTimers(base.timers, dispatch.actors, storage.replicas),
                 storage.resources,
+                storage.rows,
                 expiry,
                 // 2. Follow the catalog, which a message may have changed, so that no actor runs
                 // on a removed node, under an old policy, or in a program that is too old.

@@ -4,10 +4,10 @@ import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.message.OutgoingFrames;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
+import io.capstan.node.replica.RowCaches;
 import io.capstan.node.replica.StoreWriter;
 import io.capstan.node.router.Router;
 import io.capstan.storage.log.NodeLog;
-import io.capstan.storage.shard.RowCache;
 
 /// Collects a host's metrics.
 record MetricsBuilder(
@@ -17,7 +17,7 @@ record MetricsBuilder(
         Replicas replicas,
         NodeLog log,
         StoreWriter store,
-        RowCache rows,
+        RowCaches rows,
         HostClock clock) {
     HostMetrics build(long turns) {
         long waiting = 0;

@@ -149,9 +149,12 @@ final class OutboxExecutor {
             ActorSlot<M> from, ActorOutbox.SendMessage<M> send) {
         ActorAddress to = send.to();
         if (to.node().equals(from.address.node())) return;
-        scratch.clear();
-        from.messageFormat.codec().write(send.message(), scratch);
-        Bytes body = scratch.bytes();
+        Bytes body = send.body();
+        if (body == null) {
+            scratch.clear();
+            from.messageFormat.codec().write(send.message(), scratch);
+            body = scratch.bytes();
+        }
         boolean tellsOfDisk = from.messageFormat.kind() == Envelope.REPLICATION && log.isDiskFull();
         outgoing.add(
                 to.node(),

@@ -6,6 +6,7 @@ import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.kernel.port.Clock;
 import io.capstan.kernel.port.Disk;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.Loops;
 import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.program.ShardPrograms;
 
@@ -18,7 +19,8 @@ public record Ports(
         Clock clock,
         Entropy entropy,
         ShardPrograms programs,
-        NodeMemory memory) {
+        NodeMemory memory,
+        Loops loops) {
     private static final long SIMULATED_MEMORY_BYTES = 1L << 30;
 
     /// For a node that runs on one thread.
@@ -38,6 +40,11 @@ public record Ports(
                 clock,
                 entropy,
                 programs,
-                NodeMemory.ofOneThread(SIMULATED_MEMORY_BYTES));
+                NodeMemory.ofOneThread(SIMULATED_MEMORY_BYTES),
+                Loops.ONE);
+    }
+
+    public Ports with(Loops other) {
+        return new Ports(network, disk, store, readers, clock, entropy, programs, memory, other);
     }
 }

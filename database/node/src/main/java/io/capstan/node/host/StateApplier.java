@@ -2,6 +2,7 @@ package io.capstan.node.host;
 
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
+import io.capstan.node.actor.Stripes;
 import io.capstan.node.dispatch.ReplicaEvents;
 import io.capstan.node.dispatch.ReplicaRequests;
 import io.capstan.node.replica.DueReads;
@@ -15,6 +16,7 @@ import io.capstan.node.replica.VersionGc;
 /// Applies committed entries, writes the turn's batch to the store, and answers the queries whose
 /// position is applied.
 final class StateApplier implements HostPart {
+    private final Stripes stripes;
     private final StoreWriter store;
     private final LogWriter log;
     private final Replicas replicas;
@@ -28,6 +30,7 @@ final class StateApplier implements HostPart {
     private final TouchedReplicas touched = new TouchedReplicas();
 
     StateApplier(
+            Stripes stripes,
             StoreWriter store,
             LogWriter log,
             Replicas replicas,
@@ -38,6 +41,7 @@ final class StateApplier implements HostPart {
             HostInputs inputs,
             FrameSender sender,
             long turnBytes) {
+        this.stripes = stripes;
         this.store = store;
         this.log = log;
         this.replicas = replicas;
@@ -47,7 +51,7 @@ final class StateApplier implements HostPart {
         this.expiry = expiry;
         this.inputs = inputs;
         this.sender = sender;
-        reads = new DueReads(turnBytes, requests);
+        reads = new DueReads(turnBytes, requests, stripes.loops());
     }
 
     void stepped(ReplicaSlot<?> replica) {
@@ -60,16 +64,24 @@ final class StateApplier implements HostPart {
         acknowledgeBeforeApplying(now);
         store.apply(nanos, requests, events, touched);
         reads.answerPostponed(touched);
-        for (ReplicaSlot<?> replica : touched) {
-            reads.answer(replica);
-            requests.feeds().touched(replica);
-            if (replica.takeChangedFlag()) versionGc.changed(replica, nanos);
-            Throwable failure = replica.failure();
-            if (failure != null && replica.runs()) events.failed(replica, failure);
-        }
+        stripes.runPhase(
+                touched,
+                ReplicaSlot::stripe,
+                ReplicaSlot::waitingReads,
+                replica -> {
+                    reads.answer(replica);
+                    replica.stripe().onHost(() -> hasWorked(replica, nanos));
+                });
         store.flushIfDue(replicas.all());
         if (!touched.isEmpty()) expiry.checkLater(nanos);
         touched.clear();
+    }
+
+    private void hasWorked(ReplicaSlot<?> replica, long nanos) {
+        requests.feeds().touched(replica);
+        if (replica.takeChangedFlag()) versionGc.changed(replica, nanos);
+        Throwable failure = replica.failure();
+        if (failure != null && replica.runs()) events.failed(replica, failure);
     }
 
     /// The leader waits for a follower's acknowledgement, but not for its state. So entries that

@@ -11,13 +11,13 @@ import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.MemoryTables;
 import io.capstan.node.replica.ReplicaFactory;
 import io.capstan.node.replica.Replicas;
+import io.capstan.node.replica.RowCaches;
 import io.capstan.node.replica.SnapshotTransfers;
 import io.capstan.node.replica.StoreWriter;
 import io.capstan.node.replica.VersionGc;
 import io.capstan.node.router.CachedLocalities;
 import io.capstan.node.version.ClusterVersionTracker;
 import io.capstan.storage.log.NodeLog;
-import io.capstan.storage.shard.RowCache;
 import java.util.function.Consumer;
 
 /// The second step of the [HostWiring]: what the node keeps in its data folder, which is the log,
@@ -27,7 +27,7 @@ final class StorageWiring {
     final MemoryTables memory;
     final AppliedBytes applied;
     final StoreWriter store;
-    final RowCache rows;
+    final RowCaches rows;
     final SnapshotTransfers snapshots;
     final VersionGc versionGc;
     final CatalogFile file;
@@ -48,7 +48,9 @@ final class StorageWiring {
                         options.memoryTableBytes(),
                         options.replication().snapshotChunkBytes(),
                         this::activeVersion);
-        applied = new AppliedBytes(ports.programs().limits().turnBytes(), ports.memory());
+        applied =
+                new AppliedBytes(
+                        ports.programs().limits().turnBytes(), ports.memory(), ports.loops());
         store =
                 new StoreWriter(
                         ports.store(),
@@ -56,8 +58,9 @@ final class StorageWiring {
                         this::activeVersion,
                         options.flushAfterBytes(),
                         memory,
-                        applied);
-        rows = new RowCache(options.rowCacheBytes());
+                        applied,
+                        base.stripes);
+        rows = new RowCaches(options.rowCacheBytes(), base.stripes);
         snapshots =
                 new SnapshotTransfers(
                         ports.store(),
@@ -91,12 +94,12 @@ final class StorageWiring {
                                 nodeLog,
                                 base.random.stream("replicas"),
                                 options.replication(),
-                                base.tickets,
+                                base.stripes,
                                 base.timers,
                                 base.runQueue,
                                 versions,
-                                new CachedLocalities(catalog),
-                                keys.keyring(),
+                                base.stripes.oneEach(() -> new CachedLocalities(catalog)),
+                                base.stripes.oneEach(keys::newKeyring),
                                 ports.programs()),
                         snapshots,
                         base.outdated,

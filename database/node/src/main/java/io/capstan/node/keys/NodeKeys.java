@@ -42,9 +42,7 @@ public final class NodeKeys implements HostPart {
     private final Entropy entropy;
     private final Consumer<PublicKeys> publisher;
     private final DualSlotFile file;
-    private final Keyring keyring;
-    private final Map<NodeId, PublicKeys> decoded = new TreeMap<>();
-    private long decodedAtChanges = -1;
+
     private Optional<PrivateKeys> own;
     private Optional<Bytes> syncing = Optional.empty();
     private boolean isPublished;
@@ -59,23 +57,28 @@ public final class NodeKeys implements HostPart {
         this.publisher = publisher;
         file = new DualSlotFile(disk, FILE);
         own = file.read().map(PrivateKeys::new);
-        keyring = new Keyring(() -> own, this::published);
     }
 
     public static Optional<PublicKeys> published(Catalog catalog, NodeId node) {
         return catalog.row(PublicKeys.rowKey(node)).flatMap(PublicKeys::decode);
     }
 
-    /// Every MAC needs them.
-    private Optional<PublicKeys> published(NodeId node) {
-        if (decodedAtChanges != catalog.changes()) decoded.clear();
-        decodedAtChanges = catalog.changes();
-        return Optional.ofNullable(
-                decoded.computeIfAbsent(node, _ -> published(catalog, node).orElse(null)));
+    /// A keyring has caches, so each owner needs its own.
+    public Keyring newKeyring() {
+        return new Keyring(() -> own, new DecodedKeys()::of);
     }
 
-    public Keyring keyring() {
-        return keyring;
+    /// Every MAC needs them.
+    private final class DecodedKeys {
+        private final Map<NodeId, PublicKeys> decoded = new TreeMap<>();
+        private long decodedAtChanges = -1;
+
+        Optional<PublicKeys> of(NodeId node) {
+            if (decodedAtChanges != catalog.changes()) decoded.clear();
+            decodedAtChanges = catalog.changes();
+            return Optional.ofNullable(
+                    decoded.computeIfAbsent(node, _ -> published(catalog, node).orElse(null)));
+        }
     }
 
     @Override

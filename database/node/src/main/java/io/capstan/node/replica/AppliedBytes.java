@@ -1,12 +1,15 @@
 package io.capstan.node.replica;
 
 import io.capstan.kernel.memory.NodeMemory;
+import io.capstan.kernel.port.Loops;
+import io.capstan.node.actor.Stripe;
+import java.util.function.LongUnaryOperator;
 
 /// The bytes that the entries of one turn have read and written. They count in the node's memory
 /// until the store has taken the turn's batch.
 ///
-/// Invariant: a turn exceeds its limit by less than its last entry. A lack of memory makes turns
-/// shorter, but never keeps an entry from being applied.
+/// Invariant: a turn exceeds its limit by less than the last entry of each loop. A lack of memory
+/// makes turns shorter, but never keeps an entry from being applied.
 public final class AppliedBytes {
     /// The most bytes of any turn and of any entry since the node has started.
     public record Peaks(long turnBytes, long entryBytes, long limitBytes) {
@@ -21,11 +24,12 @@ public final class AppliedBytes {
     private final long limitBytes;
     private final NodeMemory memory;
     private long allowedBytes;
-    private long bytes;
+    private final LongUnaryOperator addBytes;
     private long largestTurnBytes;
     private long largestEntryBytes;
 
-    public AppliedBytes(long limitBytes, NodeMemory memory) {
+    public AppliedBytes(long limitBytes, NodeMemory memory, Loops loops) {
+        addBytes = loops.newCounter();
         this.limitBytes = limitBytes;
         this.memory = memory;
     }
@@ -35,19 +39,23 @@ public final class AppliedBytes {
     }
 
     boolean isTurnFull() {
-        return bytes >= allowedBytes;
+        return addBytes.applyAsLong(0) >= allowedBytes;
     }
 
-    void addEntry(long entryBytes) {
-        bytes += entryBytes;
+    /// On any loop. Returns whether the turn is full.
+    boolean addEntry(long entryBytes, Stripe stripe) {
         memory.add(entryBytes);
-        largestEntryBytes = Math.max(largestEntryBytes, entryBytes);
-        largestTurnBytes = Math.max(largestTurnBytes, bytes);
+        if (entryBytes > largestEntryBytes)
+            stripe.onHost(() -> largestEntryBytes = Math.max(largestEntryBytes, entryBytes));
+        return addBytes.applyAsLong(entryBytes) >= allowedBytes;
     }
 
     void written() {
-        if (bytes != 0) memory.add(-bytes);
-        bytes = 0;
+        long bytes = addBytes.applyAsLong(0);
+        if (bytes == 0) return;
+        largestTurnBytes = Math.max(largestTurnBytes, bytes);
+        memory.add(-bytes);
+        long _ = addBytes.applyAsLong(-bytes);
     }
 
     public Peaks peaks() {

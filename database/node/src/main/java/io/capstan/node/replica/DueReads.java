@@ -6,9 +6,11 @@ import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.port.Loops;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.function.LongUnaryOperator;
 
 /// Limits the bytes of rows that the replicas read in one turn. Answers stay on the heap until the
 /// turn ends, so a thousand short requests for long values could otherwise fill it.
@@ -18,17 +20,20 @@ public final class DueReads {
     private final long limitBytes;
     private final ReplicaSlot.OutcomeReceiver outcomes;
     private final SequencedSet<ReplicaSlot<?>> postponed = new LinkedHashSet<>();
-    private long leftBytes;
+    private final Loops loops;
+    private LongUnaryOperator addBytes;
 
-    public DueReads(long limitBytes, ReplicaSlot.OutcomeReceiver outcomes) {
+    public DueReads(long limitBytes, ReplicaSlot.OutcomeReceiver outcomes, Loops loops) {
+        this.loops = loops;
+        addBytes = loops.newCounter();
         this.limitBytes = limitBytes;
         this.outcomes = outcomes;
     }
 
     /// Begins a turn with the reads that earlier ones have left.
     public void answerPostponed(TouchedReplicas touched) {
-        leftBytes = limitBytes;
-        for (int left = postponed.size(); left > 0 && leftBytes > 0; left--) {
+        addBytes = loops.newCounter();
+        for (int left = postponed.size(); left > 0 && leftBytes() > 0; left--) {
             ReplicaSlot<?> slot = postponed.removeFirst();
             if (!slot.hasDueReads()) continue;
             answer(slot);
@@ -36,9 +41,16 @@ public final class DueReads {
         }
     }
 
+    /// On the replica's loop. Each loop may be reading, so none takes all that is left.
     public void answer(ReplicaSlot<?> slot) {
-        leftBytes -= slot.answerDueReads(leftBytes, outcomes);
-        if (leftBytes <= 0 && slot.hasDueReads()) postponed.add(slot);
+        long allowed = Math.min(leftBytes(), Math.ceilDiv(limitBytes, loops.count()));
+        long read = slot.answerDueReads(allowed, outcomes);
+        long _ = addBytes.applyAsLong(read);
+        if (read >= allowed && slot.hasDueReads()) slot.stripe().onHost(() -> postponed.add(slot));
+    }
+
+    private long leftBytes() {
+        return limitBytes - addBytes.applyAsLong(0);
     }
 
     public boolean hasWork() {

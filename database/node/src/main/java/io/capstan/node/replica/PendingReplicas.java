@@ -19,7 +19,6 @@ import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.shard.HeapStore;
-import io.capstan.storage.shard.RowCache;
 import io.capstan.storage.shard.ShardStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +55,7 @@ final class PendingReplicas {
     private final Catalog catalog;
     private final NodeLog log;
     private final KvStore kv;
-    private final RowCache rows;
+    private final RowCaches rows;
     private final StoreWriter storeWriter;
     private final ReplicaFactory replicaFactory;
     private final SnapshotTransfers snapshots;
@@ -74,7 +73,7 @@ final class PendingReplicas {
             Catalog catalog,
             NodeLog log,
             KvStore kv,
-            RowCache rows,
+            RowCaches rows,
             StoreWriter storeWriter,
             ReplicaFactory replicaFactory,
             SnapshotTransfers snapshots) {
@@ -118,7 +117,8 @@ final class PendingReplicas {
     }
 
     private void create(ReplicaId replica, ShardDescriptor descriptor, long epoch) {
-        ShardStore made = ShardStore.create(kv, replica, descriptor, epoch, rows);
+        ShardStore made =
+                ShardStore.create(kv, replica, descriptor, epoch, rows.of(descriptor.shard()));
         creations.put(descriptor.shard(), new PendingCreation(made, storeWriter.create(made)));
     }
 

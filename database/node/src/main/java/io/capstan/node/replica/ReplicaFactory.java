@@ -27,7 +27,7 @@ import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.RunQueue;
-import io.capstan.node.actor.TicketSequence;
+import io.capstan.node.actor.Stripes;
 import io.capstan.node.actor.Timers;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.recovery.ReplicaRecovery;
@@ -35,6 +35,7 @@ import io.capstan.storage.shard.HeapStore;
 import io.capstan.storage.shard.ShardStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Creates a replica from its log and its stored state.
@@ -43,12 +44,12 @@ public final class ReplicaFactory {
     private final NodeLog log;
     private final Randomness random;
     private final ReplicationOptions options;
-    private final TicketSequence tickets;
+    private final Stripes stripes;
     private final Timers timers;
     private final RunQueue ready;
     private final ClusterVersion version;
-    private final Supplier<Localities> localities;
-    private final Keyring keys;
+    private final Function<ShardId, Supplier<Localities>> localities;
+    private final Function<ShardId, Keyring> keys;
     private final ShardPrograms programs;
 
     public ReplicaFactory(
@@ -56,12 +57,12 @@ public final class ReplicaFactory {
             NodeLog log,
             Randomness random,
             ReplicationOptions options,
-            TicketSequence tickets,
+            Stripes stripes,
             Timers timers,
             RunQueue ready,
             ClusterVersion version,
-            Supplier<Localities> localities,
-            Keyring keys,
+            Function<ShardId, Supplier<Localities>> localities,
+            Function<ShardId, Keyring> keys,
             ShardPrograms programs) {
         this.programs = programs;
         this.keys = keys;
@@ -69,7 +70,7 @@ public final class ReplicaFactory {
         this.log = log;
         this.random = random;
         this.options = options;
-        this.tickets = tickets;
+        this.stripes = stripes;
         this.timers = timers;
         this.ready = ready;
         this.version = version;
@@ -146,8 +147,8 @@ public final class ReplicaFactory {
                         options,
                         version,
                         store.appliedStamp(),
-                        localities,
-                        keys,
+                        localities.apply(shard),
+                        keys.apply(shard),
                         programs);
         Replica<M> actor = protocol.open(context, recovered);
         ActorSlot<M> slot =
@@ -156,7 +157,7 @@ public final class ReplicaFactory {
                         actor,
                         new ActorSlot.MessageFormat<>(
                                 protocol.codec(), Envelope.REPLICATION, Priority.DATA),
-                        new ActorOutbox<>(address, tickets, timers),
+                        new ActorOutbox<>(address, stripes, timers),
                         ready);
         slot.epoch = Math.max(store.descriptor().epoch(), store.creationEpoch());
         slot.offer(new ActorInput.TimerFired<>(Timer.START));

@@ -33,6 +33,7 @@ import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorOutbox.Step;
 import io.capstan.node.actor.ActorSlot;
+import io.capstan.node.actor.Stripe;
 import io.capstan.storage.shard.FrozenState;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.transaction.participant.Participant;
@@ -209,6 +210,24 @@ public final class ReplicaSlot<M extends Message> {
         return actor.address.replica();
     }
 
+    public Stripe stripe() {
+        return actor.stripe();
+    }
+
+    int waitingSteps() {
+        return steps.size();
+    }
+
+    public int waitingReads() {
+        return queries.size() + rowReads.size();
+    }
+
+    /// Whether a step of a split or merge waits to be applied.
+    boolean changesShard() {
+        for (Step step : steps) if (step instanceof Step.ChangeShard) return true;
+        return false;
+    }
+
     public boolean runs() {
         return actor.failure() == null;
     }
@@ -292,16 +311,19 @@ public final class ReplicaSlot<M extends Message> {
                 failure = e;
                 return done;
             }
-            listener.stepApplied(this, step, outcome);
+            Step applied = step;
+            stripe().onHost(() -> listener.stepApplied(this, applied, outcome));
             if (outcome != null && step instanceof Step.Apply apply) {
                 results.add(new CommandResult(apply.command(), outcome));
                 // A failed condition has its row, also where no request waits for it.
                 readBytes += DueReads.bytesOf(outcome);
                 commandApplied(apply, outcome, outcomes);
             }
-            turn.addEntry(Math.max(0, store.pendingBytes() + readBytes - bytesBefore));
+            boolean isTurnFull =
+                    turn.addEntry(
+                            Math.max(0, store.pendingBytes() + readBytes - bytesBefore), stripe());
             changed = true;
-            if (++done >= limit || turn.isTurnFull()) break;
+            if (++done >= limit || isTurnFull) break;
         }
         if (done > 0)
             actor.offer(
@@ -443,7 +465,7 @@ public final class ReplicaSlot<M extends Message> {
         WaitingRequests.WaitingRequest entry = waiting.remove(id);
         if (entry == null) return;
         for (NodeId origin : entry.origins)
-            outcomes.replicaAnswered(this, origin, entry.request, outcome);
+            stripe().onHost(() -> outcomes.replicaAnswered(this, origin, entry.request, outcome));
     }
 
     public void queueQueries() {

@@ -21,7 +21,6 @@ import io.capstan.node.control.ReplicaReplacer;
 import io.capstan.node.replica.PendingReplicas.StoredReplica;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.log.ReplicaLog;
-import io.capstan.storage.shard.RowCache;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.StateGenerations;
 import java.util.ArrayList;
@@ -55,7 +54,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     private final NodeLog log;
     private final LogWriter logWriter;
     private final KvStore kv;
-    private final RowCache rows;
+    private final RowCaches rows;
     private final StoreWriter storeWriter;
     private final SnapshotTransfers snapshots;
     private final HostObserver observer;
@@ -72,7 +71,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
             Catalog catalog,
             LogWriter logWriter,
             KvStore kv,
-            RowCache rows,
+            RowCaches rows,
             StoreWriter storeWriter,
             ReplicaFactory replicaFactory,
             SnapshotTransfers snapshots,
@@ -165,7 +164,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
             return;
         }
 
-        ShardStore store = ShardStore.open(kv, shard, owner, rows).orElseThrow();
+        ShardStore store = ShardStore.open(kv, shard, owner, rows.of(shard)).orElseThrow();
         if (!hasChangedBounds(store)) return;
         if (isClosed(shard, owner)) closedReplicas.add(shard, owner, true);
         else open(Optional.of(store), shard, owner);
@@ -215,7 +214,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     }
 
     private Optional<ReplicaSlot<?>> recover(ShardId shard, ReplicaId replica) {
-        return open(ShardStore.open(kv, shard, replica, rows), shard, replica);
+        return open(ShardStore.open(kv, shard, replica, rows.of(shard)), shard, replica);
     }
 
     /// Opens one replica. One that has lost persisted data is reported and stays closed.

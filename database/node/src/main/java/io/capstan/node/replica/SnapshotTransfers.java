@@ -10,7 +10,6 @@ import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.kernel.port.KvStore;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.storage.shard.InstallResult;
-import io.capstan.storage.shard.RowCache;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.SnapshotChunkReader;
 import io.capstan.storage.shard.SnapshotInstaller;
@@ -60,7 +59,7 @@ public final class SnapshotTransfers {
     }
 
     private final KvStore kv;
-    private final RowCache rows;
+    private final RowCaches rows;
     private final StoreWriter store;
     private final LogWriter log;
     private final SnapshotChunkReader source;
@@ -70,7 +69,7 @@ public final class SnapshotTransfers {
     private long cleanupAtNanos = Long.MAX_VALUE;
 
     public SnapshotTransfers(
-            KvStore kv, RowCache rows, StoreWriter store, LogWriter log, int chunkBytes) {
+            KvStore kv, RowCaches rows, StoreWriter store, LogWriter log, int chunkBytes) {
         this.kv = kv;
         this.rows = rows;
         this.store = store;
@@ -149,7 +148,8 @@ public final class SnapshotTransfers {
     private void activate(ReplicaSlot<?> slot, Listener ends) {
         if (!slot.runs()) return;
         ShardStore installed =
-                ShardStore.open(kv, slot.shard(), slot.replica(), rows).orElseThrow();
+                ShardStore.open(kv, slot.shard(), slot.replica(), rows.of(slot.shard()))
+                        .orElseThrow();
         resetLog(slot.actor, installed);
         source.closeAllOf(slot.shard());
         slot.replaceState(installed);

@@ -7,6 +7,8 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.kernel.actor.ResourcePressure.Level;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.node.actor.Stripe;
+import io.capstan.node.actor.Stripes;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.shard.ShardStore;
 import java.util.ArrayDeque;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Writes applied state into the store: one batch per turn for all shards. Flushes the store when
@@ -33,6 +36,10 @@ public final class StoreWriter {
 
     private record PendingFlush(long ticket, List<FlushedReplica> replicas) {}
 
+    /// A state with unwritten changes. `own`: those that its loop has collected already.
+    private record ChangedState(ShardStore state, @Nullable KvBatch own) {}
+
+    private final Stripes stripes;
     private final KvStore store;
     private final NodeLog log;
     private final ClusterVersion version;
@@ -40,7 +47,7 @@ public final class StoreWriter {
     private final AppliedBytes applied;
     final MemoryTables memory;
     private final Set<ReplicaSlot<?>> backlog = new LinkedHashSet<>();
-    private final List<ShardStore> writing = new ArrayList<>();
+    private final List<ChangedState> writing = new ArrayList<>();
     private final List<ShardStore> created = new ArrayList<>();
     private final ArrayDeque<PendingFlush> flushes = new ArrayDeque<>();
     private final List<KeyRange> emptied = new ArrayList<>();
@@ -59,7 +66,9 @@ public final class StoreWriter {
             ClusterVersion version,
             long flushAfterBytes,
             MemoryTables memory,
-            AppliedBytes applied) {
+            AppliedBytes applied,
+            Stripes stripes) {
+        this.stripes = stripes;
         this.applied = applied;
         this.memory = memory;
         this.store = store;
@@ -70,6 +79,7 @@ public final class StoreWriter {
 
     /// The replica has entries to apply.
     public void enqueue(ReplicaSlot<?> slot) {
+        stripes.checkHost();
         if (slot.hasSteps()) backlog.add(slot);
     }
 
@@ -88,6 +98,7 @@ public final class StoreWriter {
 
     /// The next batch, for changes that belong to no running replica.
     public KvBatch nextBatch() {
+        stripes.checkHost();
         return nextBatch;
     }
 
@@ -99,6 +110,7 @@ public final class StoreWriter {
     /// Requests a flush that covers everything written until the end of this turn, and returns its
     /// ticket.
     public long requestFlush() {
+        stripes.checkHost();
         requestedFlush = lastFlush + 1;
         return requestedFlush;
     }
@@ -158,34 +170,58 @@ public final class StoreWriter {
             ReplicaSlot.OutcomeReceiver outcomes,
             ReplicaSlot.ApplyListener listener,
             TouchedReplicas touched) {
-        int room = MAX_APPLIED_PER_TURN;
+        LongUnaryOperator addEntries = stripes.loops().newCounter();
         applied.beginTurn();
-        for (ReplicaSlot<?> slot : backlog.toArray(ReplicaSlot<?>[]::new)) {
-            if (room <= 0 || applied.isTurnFull()) break;
-            room -= slot.applySteps(room, applied, outcomes, listener);
-            if (slot.failure() != null) {
-                backlog.remove(slot);
-                touched.add(slot);
-                continue;
-            }
-            if (slot.store.hasPending()) {
-                if (slot.memory == null) writing.add(slot.store);
-                else memory.write(slot.memory);
-            }
-            touched.add(slot);
-            // A replica that catches up goes to the end, so that it does not take every turn.
-            backlog.remove(slot);
-            enqueue(slot);
+        stripes.runPhase(
+                new ArrayList<>(backlog),
+                this::stripeToApply,
+                ReplicaSlot::waitingSteps,
+                slot -> {
+                    int room = MAX_APPLIED_PER_TURN - (int) addEntries.applyAsLong(0);
+                    if (room <= 0 || applied.isTurnFull()) return;
+                    long _ =
+                            addEntries.applyAsLong(
+                                    slot.applySteps(room, applied, outcomes, listener));
+                    KvBatch own = slot.stripe().isLent() ? ownChanges(slot) : null;
+                    slot.stripe().onHost(() -> hasApplied(slot, own, touched));
+                });
+    }
+
+    /// A split creates another replica, which only the host may do.
+    private Stripe stripeToApply(ReplicaSlot<?> slot) {
+        return slot.changesShard() ? stripes.ofHost() : slot.stripe();
+    }
+
+    private @Nullable KvBatch ownChanges(ReplicaSlot<?> slot) {
+        if (slot.failure() != null || slot.memory != null || !slot.store.hasPending()) return null;
+        KvBatch own = new KvBatch();
+        slot.store.drainOwnTo(own, version);
+        return own;
+    }
+
+    private void hasApplied(ReplicaSlot<?> slot, @Nullable KvBatch own, TouchedReplicas touched) {
+        touched.add(slot);
+        // A replica that catches up goes to the end, so that it does not take every turn.
+        backlog.remove(slot);
+        if (slot.failure() != null) return;
+        if (slot.store.hasPending()) {
+            if (slot.memory == null) writing.add(new ChangedState(slot.store, own));
+            else memory.write(slot.memory);
         }
+        enqueue(slot);
     }
 
     private void drain(long nowNanos) {
-        writing.addAll(created);
+        for (ShardStore made : created) writing.add(new ChangedState(made, null));
         created.clear();
         if (writing.isEmpty() && nextBatch.isEmpty()) return;
         KvBatch batch = nextBatch;
         nextBatch = new KvBatch();
-        for (ShardStore each : writing) each.drainTo(batch, version);
+        for (ChangedState each : writing) {
+            if (each.own == null) each.state.drainOwnTo(batch, version);
+            else batch.addAll(each.own);
+            each.state.drainSharedTo(batch);
+        }
         pendingBatch = batch;
         retry(nowNanos);
     }
@@ -199,7 +235,7 @@ public final class StoreWriter {
                 level = Level.NORMAL;
                 retryAtNanos = Long.MAX_VALUE;
                 pendingBatch = null;
-                writing.forEach(ShardStore::written);
+                for (ChangedState each : writing) each.state.written();
                 writing.clear();
                 applied.written();
                 return true;

@@ -78,6 +78,13 @@ public final class WaitingRequests {
         return byId.values().stream().map(entry -> entry.request).filter(matches).toList();
     }
 
+    /// False if it was answered, even if a repetition with its id waits by now.
+    @SuppressWarnings("ReferenceEquality")
+    public boolean containsSame(Request request) {
+        WaitingRequest entry = byId.get(request.id());
+        return entry != null && entry.request == request;
+    }
+
     public boolean contains(RequestId id) {
         return byId.containsKey(id);
     }

@@ -18,6 +18,7 @@ import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.port.Clock;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.Loops;
 import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.kernel.time.TimeInterval;
@@ -74,6 +75,7 @@ public final class TestNode implements HostObserver {
     public String address;
 
     public StartOptions startOptions = StartOptions.DEFAULT;
+    public Loops loops = Loops.ONE;
     public Locality locality = Locality.NONE;
 
     /// The node whose data folder is on this machine.
@@ -123,7 +125,7 @@ public final class TestNode implements HostObserver {
                         clock(),
                         cluster.random::nextLong,
                         TestPrograms.ALL);
-        host = new Host(options, founding, ports, this, program, startOptions);
+        host = new Host(options, founding, ports.with(loops), this, program, startOptions);
     }
 
     private void read(long ticket, Readers.Job job) {

@@ -62,7 +62,7 @@ class NodeKeysTest {
         keys.run(at(1));
         keys.run(at(2));
         assertThat(published).isEmpty();
-        assertThat(keys.keyring().isReady()).isFalse();
+        assertThat(keys.newKeyring().isReady()).isFalse();
 
         keys.synced();
         keys.run(at(3));
@@ -77,7 +77,7 @@ class NodeKeysTest {
         NodeKeys keys = start();
         keys.run(at(0));
         keys.syncFailed();
-        assertThat(keys.keyring().isReady()).isFalse();
+        assertThat(keys.newKeyring().isReady()).isFalse();
 
         keys.run(at(keys.nextTimerNanos() / 1_000_000));
         keys.synced();

@@ -63,6 +63,14 @@ final class PackedRows {
                 : (long) segments.size() * segmentBytes + (long) slots.length * Long.BYTES;
     }
 
+    /// Forgets all rows if their index is larger, because it never shrinks otherwise.
+    void limitIndex(long maxBytes) {
+        if (slots.length == BUCKET_SLOTS || (long) slots.length * Long.BYTES <= maxBytes) return;
+        while (!segments.isEmpty()) evictOldest();
+        spare = null;
+        slots = new long[BUCKET_SLOTS];
+    }
+
     void evictOldest() {
         spare = segments.removeFirst();
         start += segmentBytes;

@@ -6,8 +6,8 @@ import io.capstan.core.request.Row;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Caches the newest versions of recently read rows, for all shards of a node. A cached row needs
-/// no lookup in the store, where every lookup searches all sorted runs.
+/// Caches the newest versions of recently read rows, for the shards of one stripe. A cached row
+/// needs no lookup in the store, where every lookup searches all sorted runs.
 ///
 /// Invariants
 /// 1. A cached row is the newest version in the store, or the information that there is none. A
@@ -22,7 +22,7 @@ public final class RowCache {
     record CachedRow(Optional<Row> row) {}
 
     private final PackedRows rows;
-    private final long maxBytes;
+    private long maxBytes;
     private final ScanCache scans;
 
     private long states;
@@ -55,6 +55,13 @@ public final class RowCache {
     /// Blocks get what the rows leave free, and at least half.
     boolean hasRoomForBlock(long blockBytes) {
         return scans.bytes() + blockBytes <= Math.max(maxBytes - rows.bytes(), maxBytes / 2);
+    }
+
+    /// Sets another limit, which is at most the first one.
+    public void resize(long limitBytes) {
+        maxBytes = limitBytes;
+        rows.limitIndex(limitBytes / 3);
+        evictToLimit();
     }
 
     void evictToLimit() {

@@ -526,6 +526,12 @@ public final class ShardStore {
     /// Adds all changes since the last batch. The host then writes the batch, with as many attempts
     /// as necessary, and calls [#written]. `version` decides which formats it may contain.
     public void drainTo(KvBatch batch, ClusterVersion version) {
+        drainOwnTo(batch, version);
+        drainSharedTo(batch);
+    }
+
+    /// The first half of [#drainTo], which needs no changes of other shards in the batch.
+    public void drainOwnTo(KvBatch batch, ClusterVersion version) {
         Invariant.check(!draining, "the changes of %s were collected twice", shard);
         draining = true;
         long generation = pointer.generation();
@@ -539,6 +545,10 @@ public final class ShardStore {
             batch.put(StoreKeys.section(shard, generation, StoreKeys.DESCRIPTOR), encoded.bytes());
         }
         batch.put(StoreKeys.section(shard, generation, StoreKeys.APPLIED), applied.encode());
+    }
+
+    /// The second half, which reads [SectionClaims]. The batch must have all unwritten changes.
+    public void drainSharedTo(KvBatch batch) {
         splitsAndMerges.addTo(batch);
         if (!splitsAndMerges.awaitsWrite()) rows.releaseExpiredOutcomes(applied.stamp(), batch);
     }

@@ -30,9 +30,11 @@ import io.capstan.core.transaction.TransactionId;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.actor.Message;
+import io.capstan.kernel.port.Loops;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.kernel.time.TimeInterval;
 import io.capstan.node.actor.ActorOutbox;
+import io.capstan.node.actor.Stripes;
 import io.capstan.node.actor.TicketSequence;
 import io.capstan.node.actor.Timers;
 import io.capstan.sim.disk.DeviceScheduler;
@@ -73,7 +75,9 @@ final class QuorumCommit {
     private final List<ShardStore> stores = new ArrayList<>();
     private final ActorOutbox<Message> out =
             new ActorOutbox<>(
-                    ActorAddress.ofNode(new NodeId(1)), new TicketSequence(), new Timers(1));
+                    ActorAddress.ofNode(new NodeId(1)),
+                    new Stripes(Loops.ONE, new TicketSequence()),
+                    new Timers(1));
     private final Attempt attempt = Attempt.first(new TransactionId(0, 1));
 
     QuorumCommit(Sites sites) {

@@ -12,6 +12,7 @@ import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.OperationObserver;
@@ -105,6 +106,11 @@ final class RunObserver implements WorldObserver, OperationObserver {
     @Override
     public HostObserver hostObserver(int place) {
         return nodes.computeIfAbsent(place, NodeObserver::new);
+    }
+
+    @Override
+    public void markReached(CoverageMark mark) {
+        counters.markReached(mark);
     }
 
     @Override

@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 /// It ends at the first violation. Invariants that clients can observe are always checked, the
 /// internal ones only if the plan says so.
 public final class Simulation {
+    /// Nodes have several loops under the operator, and otherwise in one of so many seeds.
+    private static final int SEEDS_PER_RUN_WITH_LOOPS = 4;
+
     private static final long SECOND = 1_000_000_000L;
     private static final long MILLI = 1_000_000L;
 
@@ -109,6 +112,7 @@ public final class Simulation {
                                 : Optional.empty());
         boolean isOperated = plan.overrides().operator().isPresent();
         this.world = new World(options(), observer, isOperated ? 1 : config.nodes());
+        if (isOperated || plan.seed() % SEEDS_PER_RUN_WITH_LOOPS == 0) world.varyLoops();
         late.scheduler = world.scheduler();
         Randomness random = new Randomness(plan.seed()).stream("clients");
         List<NodeId> nodes = world.contacts();

@@ -184,14 +184,18 @@ public final class SimNode implements Endpoint {
         devices.attach(newLoop);
         Ports ports =
                 new Ports(
-                        network(newProcess),
-                        disks,
-                        disks.store(),
-                        new SimReaders(
-                                world, newProcess, newLoop, random.stream("readers" + incarnation)),
-                        clock(newProcess),
-                        chance::nextLong,
-                        world.shardPrograms());
+                                network(newProcess),
+                                disks,
+                                disks.store(),
+                                new SimReaders(
+                                        world,
+                                        newProcess,
+                                        newLoop,
+                                        random.stream("readers" + incarnation)),
+                                clock(newProcess),
+                                chance::nextLong,
+                                world.shardPrograms())
+                        .with(world.drawLoops(random.stream("loops" + incarnation)));
         boolean up = newProcess.execute(() -> recover(newProcess, newLoop, ports));
         if (!up || !newLoop.hasStarted()) return;
         id = newLoop.host().id();

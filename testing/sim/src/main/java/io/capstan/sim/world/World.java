@@ -6,6 +6,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.port.Loops;
 import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.membership.liveness.LivenessOptions;
@@ -67,6 +68,7 @@ public final class World {
     private ShardPrograms shardPrograms = ShardPrograms.BUILT_IN;
     private LivenessOptions liveness = LivenessOptions.DEFAULT;
     private boolean clientsFollowPlaces;
+    private boolean variesLoops;
     private int nestingDepth;
     private int generation;
 
@@ -146,6 +148,17 @@ public final class World {
     /// Call it before nodes start.
     public void runShardProgramsWith(ShardPrograms programs) {
         shardPrograms = programs;
+    }
+
+    /// From now on each start of a node draws its number of loops, from one to four.
+    public void varyLoops() {
+        variesLoops = true;
+    }
+
+    Loops drawLoops(Randomness ofStart) {
+        return variesLoops
+                ? new SimLoops(1 + ofStart.below(SimLoops.MAX), ofStart, observer)
+                : Loops.ONE;
     }
 
     public ShardPrograms shardPrograms() {

@@ -2,6 +2,7 @@ package io.capstan.sim.world;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.node.actor.HostObserver;
 
 /// Observes all events of a world, for invariants, counters and traces.
@@ -21,4 +22,6 @@ public interface WorldObserver {
     /// A rare event of the node in this place (0: of the world): it started, crashed or was paused,
     /// or a fault began or ended.
     void eventOccurred(int place, String what);
+
+    default void markReached(CoverageMark mark) {}
 }

@@ -1,5 +1,6 @@
 package io.capstan.server.port.network;
 
+import io.capstan.kernel.port.Loops;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
@@ -52,6 +53,11 @@ public final class EventLoops implements AutoCloseable {
 
     EventLoopGroup connections() {
         return connections;
+    }
+
+    /// The loops as the host's port.
+    public Loops forTurns() {
+        return connections.equals(hostGroup) ? Loops.ONE : new SharedTurns(sessionLoops());
     }
 
     Transport transport() {

@@ -7,6 +7,8 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoRegistration;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 
 /// Makes each event loop as slow as a fraction of a core, so that a small machine can show how a
@@ -27,10 +29,18 @@ final class SlowCores {
     /// Loading classes would otherwise stop a new node for longer than its peers wait.
     private static final long MAX_SLEEP_NANOS = 400_000_000;
 
+    /// If it names a file, loops are slow only while that exists, so that a node can warm up.
+    private static final Path TRIGGER =
+            Path.of(System.getProperty("capstan.test.slowWhileExists", ""));
+
+    private static final long LOOK_NANOS = 100_000_000;
+
     private static final ThreadLocal<SlowCores> OF_THREAD = ThreadLocal.withInitial(SlowCores::new);
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    private long usedNanos = threads.getCurrentThreadCpuTime();
+    private boolean isSlow;
+    private long lookedNanos = System.nanoTime();
+    private long usedNanos;
     private long owedNanos;
 
     private SlowCores() {}
@@ -47,7 +57,11 @@ final class SlowCores {
 
     private void sleep() {
         long used = threads.getCurrentThreadCpuTime();
-        owedNanos += (used - usedNanos) * (FULL_SPEED - PERCENT) / PERCENT;
+        if (System.nanoTime() - lookedNanos > LOOK_NANOS) {
+            lookedNanos = System.nanoTime();
+            isSlow = Files.exists(TRIGGER);
+        }
+        if (isSlow) owedNanos += (used - usedNanos) * (FULL_SPEED - PERCENT) / PERCENT;
         usedNanos = used;
         if (owedNanos < MIN_SLEEP_NANOS) return;
         long until = System.nanoTime() + Math.min(owedNanos, MAX_SLEEP_NANOS);

@@ -10,9 +10,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// Collects small batches and writes them to the store below as one. [RocksStore] inserts the keys
-/// of a large batch faster, and records that every batch overwrites reach it only once. Used by the
-/// host's loop alone, which goes on while another thread writes full buffers. Any thread may read
-/// and close a snapshot.
+/// of a large batch faster, and records that every batch overwrites reach it only once. Written by
+/// the host's loop alone, which goes on while another thread writes full buffers. Between its
+/// writes, several loops may read at once. Any thread may read and close a snapshot.
 ///
 /// Invariants
 /// 1. Reads see every accepted batch. They look into the buffers, and never wait for a write.

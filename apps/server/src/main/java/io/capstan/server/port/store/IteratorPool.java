@@ -10,7 +10,7 @@ import org.rocksdb.RocksDB;
 /// moment alive. So no iterator outlives the next write, and no idle one outlives [#closeIdle].
 final class IteratorPool {
     /// Idle iterators that are kept; further ones are closed when returned.
-    private static final int MAX_IDLE = 4;
+    private static final int MAX_IDLE = 16;
 
     private final RocksDB db;
     private final ReadOptions reads;

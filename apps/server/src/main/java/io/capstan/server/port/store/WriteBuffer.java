@@ -12,14 +12,16 @@ import java.util.List;
 /// runs of 650 and 5,000. So a read searches only a few runs, and loads without reads need no
 /// index.
 ///
-/// Only the host's loop appends and reads. Another thread gets [#changes] after the last append.
+/// Only the host's loop appends; between two appends, several loops may read. Another thread gets
+/// [#changes] after the last append.
 final class WriteBuffer {
     private final PackedChanges changes = new PackedChanges();
 
     /// The oldest first; each is more than twice as large as the next.
     private final List<SortedChanges> runs = new ArrayList<>();
 
-    private PackedChanges.Position endOfRuns = PackedChanges.Position.FIRST;
+    /// Written after the runs, so a reader that finds it at the end needs no lock.
+    private volatile PackedChanges.Position endOfRuns = PackedChanges.Position.FIRST;
 
     /// They take effect before all its other changes.
     final List<KvBatch.Change.DeleteRange> deletedRanges = new ArrayList<>();
@@ -76,11 +78,13 @@ final class WriteBuffer {
         for (int index = runs.size() - 1; index >= 0; index--) newestFirst.add(runs.get(index));
     }
 
-    private void sortNewChanges() {
+    private synchronized void sortNewChanges() {
+        if (endOfRuns.equals(changes.end())) return;
         SortedChanges run = SortedChanges.of(changes.unpack(endOfRuns).changes());
-        endOfRuns = changes.end();
+
         while (!runs.isEmpty() && runs.getLast().size() <= 2 * run.size())
             run = run.over(runs.removeLast());
         runs.add(run);
+        endOfRuns = changes.end();
     }
 }

@@ -25,9 +25,11 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.port.Loops;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.kernel.time.TimeInterval;
 import io.capstan.node.actor.ActorOutbox;
+import io.capstan.node.actor.Stripes;
 import io.capstan.node.actor.TicketSequence;
 import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.Catalog;
@@ -50,7 +52,7 @@ class EpochKeeperTest {
     private final ActorOutbox<NoMessage> out =
             new ActorOutbox<>(
                     new ActorAddress(SELF, ShardId.NONE, new ReplicaId(7)),
-                    new TicketSequence(),
+                    new Stripes(Loops.ONE, new TicketSequence()),
                     new Timers(1_000_000));
 
     @Test
