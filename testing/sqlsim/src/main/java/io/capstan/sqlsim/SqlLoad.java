@@ -16,10 +16,12 @@ import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.AvailableCarts;
 import io.capstan.sqlsim.program.Bank;
+import io.capstan.sqlsim.program.ClearedBins;
 import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.sqlsim.program.EventLog;
 import io.capstan.sqlsim.program.FreshCounters;
@@ -140,6 +142,7 @@ final class SqlLoad implements ClientLoad {
                         case SESSIONS -> SessionPrograms.all();
                         case CONVERSIONS -> List.of(new ConvertedTables());
                         case AVAILABLE -> List.of(new Votes(run), new AvailableCarts(run));
+                        case DROPS -> List.of(new ClearedBins(run));
                         case LOCKS -> List.of(new KeptLocks());
                         case FRESH ->
                                 List.of(
@@ -184,7 +187,7 @@ final class SqlLoad implements ClientLoad {
     /// Creates the SQL tables once both databases exist.
     @Override
     public void addTable(TableSpec table, TableId id, Guarantees promised) {
-        if (++tables != 2) return;
+        if (!KeyspaceNames.belongsToSql(table.name()) || ++tables != 2) return;
         nodes.watch();
         repeatUntilTrue(
                 process ->
@@ -290,7 +293,7 @@ final class SqlLoad implements ClientLoad {
     private Program nextProgram() {
         if (hasAvailableTables && random.chance(BURSTS_ON_COUNTERS))
             return random.pick(programs.subList(1, 3));
-        if (convertsTables()) return programs.get(1);
+        if (convertsTables() || programs.get(1) instanceof ClearedBins) return programs.get(1);
         if (checksFreshness && tenants.isEmpty() && random.chance(BURSTS_ON_COUNTERS))
             return programs.getLast();
         return tenants.isPresent() && random.chance(BURSTS_ON_TENANTS)

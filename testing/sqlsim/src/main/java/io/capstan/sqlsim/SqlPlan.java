@@ -21,6 +21,7 @@ import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sqlsim.program.ClearedBins;
 import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.KeptLocks;
@@ -59,7 +60,7 @@ public record SqlPlan(
         Programs programs)
         implements ExternalWorkload {
     /// The usual programs, the [SessionPrograms], [KeptLocks], [Votes], [ConvertedTables],
-    /// [FreshCounters] or the [ObjectPrograms].
+    /// [FreshCounters], [ClearedBins] or the [ObjectPrograms].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
@@ -68,6 +69,7 @@ public record SqlPlan(
         FRESH("sql-fresh"),
         AVAILABLE("sql-available"),
         LEVELS("sql-levels"),
+        DROPS("sql-drops"),
         OBJECTS("sql-objects");
 
         private final String workload;
@@ -130,16 +132,17 @@ public record SqlPlan(
                 new Randomness(drawn.seed()).stream("sql tables").chance(0.3)
                         ? ",version_age=2s"
                         : "";
-        return Stream.of(SqlLoad.DATABASE, Restores.DATABASE)
-                .map(name ->
-                        new TableSpec(KeyspaceNames.ofDatabase(name), 1, replicas)
-                                .withOptions(
-                                        CampaignOverrides.parseOptions(
-                                                "partitioning=range"
-                                                        + (name.equals(SqlLoad.DATABASE)
-                                                                ? versionAge
-                                                                : ""))))
-                .toList();
+        List<TableSpec> tables = new ArrayList<>();
+        tables.add(rangeTable(KeyspaceNames.ofDatabase(SqlLoad.DATABASE), replicas, versionAge));
+        tables.add(rangeTable(KeyspaceNames.ofDatabase(Restores.DATABASE), replicas, ""));
+        if (programs == Programs.DROPS)
+            tables.add(rangeTable(ClearedBins.TABLE, replicas, ",version_age=2s"));
+        return tables;
+    }
+
+    private static TableSpec rangeTable(String name, int replicas, String moreOptions) {
+        return new TableSpec(name, 1, replicas)
+                .withOptions(CampaignOverrides.parseOptions("partitioning=range" + moreOptions));
     }
 
     @Override
@@ -152,6 +155,7 @@ public record SqlPlan(
                                     case SESSIONS -> SessionPrograms.Mark.values();
                                     case CONVERSIONS -> ConvertedTables.Mark.values();
                                     case AVAILABLE -> Votes.Mark.values();
+                                    case DROPS -> ClearedBins.Mark.values();
                                     case LOCKS -> KeptLocks.Mark.values();
                                     case FRESH -> FreshCounters.Mark.values();
                                     case LEVELS ->

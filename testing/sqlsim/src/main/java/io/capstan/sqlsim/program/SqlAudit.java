@@ -127,6 +127,10 @@ public final class SqlAudit {
         }
     }
 
+    SqlProcess process() {
+        return attempt.connection().process();
+    }
+
     SqlConnection.Answer query(String sql) {
         return attempt.execute(sql);
     }
