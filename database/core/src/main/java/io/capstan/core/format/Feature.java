@@ -125,6 +125,9 @@ public enum Feature {
     /// Puts of cells that only ask for room, or were promised it. An older node would refuse their
     /// context.
     PROMISED_CELLS(14),
+
+    /// Large rows of cells that are stored in pieces. An older program could not read them.
+    ROW_PIECES(14),
     /// The rows with which a restore or recovery makes a gateway's numbers leap. An older replica
     /// would go on counting.
     HISTORY_EPOCHS(14),

@@ -86,13 +86,6 @@ public record Cell(
                 && (value.isEmpty() || clustering.compareTo(value) < 0);
     }
 
-    /// Whether this deletes all rows that the deletion `other` does.
-    boolean includesRangeOf(Cell other) {
-        return element.compareTo(other.element) <= 0
-                && (value.isEmpty()
-                        || (!other.value.isEmpty() && other.value.compareTo(value) <= 0));
-    }
-
     /// The order within a row. Of cells that are equal in it, one wins ([#beats]).
     static int comparePlaces(Cell one, Cell other) {
         if (one.column != other.column) return Integer.compare(one.column, other.column);

@@ -13,6 +13,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Cells as the versions of a row. Each write is a version, and keeps those of its cells that no
 /// other write has replaced. So the parts that name, count, compare and forget versions treat these
@@ -69,6 +70,16 @@ public final class CellRows {
         return new VersionedRow(ours.key(), merged(ours.versions(), theirs.versions()));
     }
 
+    /// Merges one or more states of a row at once.
+    public static VersionedRow merge(List<VersionedRow> states) {
+        VersionedRow first = states.getFirst();
+        List<RowVersion> others = new ArrayList<>();
+        for (VersionedRow each : states.subList(1, states.size())) others.addAll(each.versions());
+        return others.isEmpty()
+                ? first
+                : new VersionedRow(first.key(), merged(first.versions(), others));
+    }
+
     /// The versions of two states of a row, each with the cells that remain of it.
     private static List<RowVersion> merged(List<RowVersion> ours, List<RowVersion> theirs) {
         List<RowVersion> versions = union(ours, theirs);
@@ -116,17 +127,22 @@ public final class CellRows {
         public static final RangeDeletions NONE = new RangeDeletions();
 
         private final List<RowVersion> versions = new ArrayList<>();
-        private final List<Cells> parts = new ArrayList<>();
+
+        /// Each belongs to the version at the same position.
+        private final List<Cell> ranges = new ArrayList<>();
+
+        private @Nullable DeletedRows index;
 
         private RangeDeletions() {}
 
         public static RangeDeletions of(VersionedRow head) {
             RangeDeletions found = new RangeDeletions();
             for (RowVersion version : head.versions()) {
-                Cells cells = cellsOf(version);
-                if (!cells.hasRangeDeletion()) continue;
-                found.versions.add(version);
-                found.parts.add(cells);
+                for (Cell cell : cellsOf(version).all()) {
+                    if (cell.kind() != Cell.Kind.RANGE_DELETION) break;
+                    found.versions.add(version);
+                    found.ranges.add(cell);
+                }
             }
             return found;
         }
@@ -139,17 +155,10 @@ public final class CellRows {
         /// same write: whoever receives the row need not have the head.
         public VersionedRow applyTo(VersionedRow row) {
             if (isEmpty()) return row;
-            Bytes clustering = CellKeys.clusteringOf(row.key());
-            Cell latest = null;
-            int of = 0;
-            for (int i = 0; i < parts.size(); i++) {
-                Cell range = parts.get(i).deletionOfRow(clustering);
-                if (range == null || (latest != null && range.timestamp() <= latest.timestamp()))
-                    continue;
-                latest = range;
-                of = i;
-            }
-            if (latest == null) return row;
+            if (index == null) index = new DeletedRows(ranges);
+            int of = index.positionFor(CellKeys.clusteringOf(row.key()));
+            if (of == DeletedRows.NONE) return row;
+            Cell latest = ranges.get(of);
             Cells cells = cellsOf(row);
             if (cells.after(latest).equals(cells)) return row;
             RowVersion deletion =

@@ -9,7 +9,6 @@ import io.capstan.core.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The cells of one row, in the order of their columns and elements.
@@ -63,36 +62,26 @@ public final class Cells {
     /// Deletions are sorted before what they delete.
     private static List<Cell> withoutDeleted(List<Cell> sorted) {
         List<Cell> kept = new ArrayList<>(sorted.size());
-        List<Cell> openRanges = new ArrayList<>();
+
         Cell ofRow = null;
         Cell ofColumn = null;
         for (Cell cell : sorted) {
             if (ofColumn != null && ofColumn.column() != cell.column()) ofColumn = null;
             if (deletes(ofRow, cell) || deletes(ofColumn, cell)) continue;
-            if (cell.kind() == Cell.Kind.RANGE_DELETION
-                    && !makeRoomForRange(kept, openRanges, cell)) continue;
+
             if (cell.kind() == Cell.Kind.ROW_DELETION) ofRow = cell;
             if (cell.kind() == Cell.Kind.COLUMN_DELETION) ofColumn = cell;
             kept.add(cell);
         }
+        int ranges = 0;
+        while (ranges < kept.size() && kept.get(ranges).kind() == Cell.Kind.RANGE_DELETION)
+            ranges++;
+        if (ranges > 1) DeletedRows.removeNeedless(kept.subList(0, ranges));
         return kept;
     }
 
     private static boolean deletes(@Nullable Cell deletion, Cell cell) {
         return deletion != null && cell.timestamp() <= deletion.timestamp();
-    }
-
-    /// Removes the ranges that this one makes needless; false if it is needless itself. Ranges come
-    /// by their starts, and only those in `open` reach as far as this one's.
-    private static boolean makeRoomForRange(List<Cell> kept, List<Cell> open, Cell range) {
-        open.removeIf(
-                each -> !each.value().isEmpty() && each.value().compareTo(range.element()) <= 0);
-        for (Cell each : open)
-            if (deletes(each, range) && each.includesRangeOf(range)) return false;
-        Predicate<Cell> isNeedless = each -> deletes(range, each) && range.includesRangeOf(each);
-        if (open.removeIf(isNeedless)) kept.removeIf(isNeedless);
-        open.add(range);
-        return true;
     }
 
     public Cells merge(Cells other) {
@@ -136,6 +125,10 @@ public final class Cells {
             if (cell.deletesRow(clustering) && !deletes(latest, cell)) latest = cell;
         }
         return latest;
+    }
+
+    public boolean hasRowDeletion() {
+        return cells.stream().anyMatch(cell -> cell.kind() == Cell.Kind.ROW_DELETION);
     }
 
     public boolean hasRangeDeletion() {

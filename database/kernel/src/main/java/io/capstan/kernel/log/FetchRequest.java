@@ -1,5 +1,6 @@
 package io.capstan.kernel.log;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.request.Query;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
@@ -7,6 +8,11 @@ import java.util.List;
 
 /// A request of a replica for data from its own log or state.
 public sealed interface FetchRequest {
+    /// The index that the state must have reached.
+    default long notBefore() {
+        return 0;
+    }
+
     /// The entries from index `from` until `until` (exclusive): at most `maxBytes` of them by
     /// weight, but at least one.
     record Entries(long from, long until, int maxBytes) implements FetchRequest {}
@@ -19,6 +25,9 @@ public sealed interface FetchRequest {
     /// The versioned rows that a query names, including deleted ones, from a state at or after the
     /// index `notBefore` of the replica's own log.
     record Rows(Query query, long notBefore) implements FetchRequest {}
+
+    /// The weights of these rows of cells in such a state. They cost the same for rows of any size.
+    record RowWeights(List<Bytes> keys, long notBefore) implements FetchRequest {}
 
     /// The rows of a scan, from such a state, without the deleted ones that all `readers` know to
     /// be deleted. `limit` counts rows that have a value at the time `now`.

@@ -5,6 +5,7 @@ import io.capstan.core.time.Dot;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.version.SeenRows;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.cell.RowWeight;
 import java.util.List;
 
 /// The result of a fetch.
@@ -43,6 +44,9 @@ public sealed interface FetchResult {
             rows = List.copyOf(rows);
         }
     }
+
+    /// In the order of the request's keys.
+    record RowWeights(List<RowWeight> weights) implements FetchResult {}
 
     record Digest(long index, long digest) implements FetchResult {}
 

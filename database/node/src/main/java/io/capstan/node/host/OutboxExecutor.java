@@ -202,12 +202,8 @@ final class OutboxExecutor {
                 }
             }
             case FetchRequest.Chunk wanted -> answer = snapshots.chunk(replica, wanted);
-            case FetchRequest.Rows wanted -> {
-                replica.queueRowRead(fetch.ticket(), wanted);
-                return true;
-            }
-            case FetchRequest.LiveRows wanted -> {
-                replica.queueRowRead(fetch.ticket(), wanted);
+            case FetchRequest.Rows _, FetchRequest.LiveRows _, FetchRequest.RowWeights _ -> {
+                replica.queueRowRead(fetch.ticket(), fetch.what());
                 return true;
             }
             case FetchRequest.Mutations wanted ->

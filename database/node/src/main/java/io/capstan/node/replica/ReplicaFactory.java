@@ -135,6 +135,7 @@ public final class ReplicaFactory {
         ShardId shard = store.shard();
         ReplicaId replica = store.replica();
         ActorAddress address = new ActorAddress(self, shard, replica);
+        store.rows().useCellRowLimit(options.maxCellRowBytes());
         // A replica that restarts for a change must not draw the request ids of its last run again.
         String stream = shard + "/" + replica + change.map(its -> "/" + its.step()).orElse("");
         ReplicaContext context =

@@ -472,11 +472,7 @@ public final class ReplicaSlot<M extends Message> {
         queries.addAll(actor.out.queryAnswers);
     }
 
-    public void queueRowRead(long ticket, FetchRequest.Rows rows) {
-        rowReads.add(new PendingRowRead(ticket, rows.notBefore(), rows));
-    }
-
-    public void queueRowRead(long ticket, FetchRequest.LiveRows rows) {
+    public void queueRowRead(long ticket, FetchRequest rows) {
         rowReads.add(new PendingRowRead(ticket, rows.notBefore(), rows));
     }
 
@@ -528,6 +524,7 @@ public final class ReplicaSlot<M extends Message> {
     private FetchResult rows(FetchRequest wanted) {
         return switch (wanted) {
             case FetchRequest.Rows rows -> store.rows().versions(rows.query());
+            case FetchRequest.RowWeights rows -> store.rows().weights(rows.keys());
             case FetchRequest.LiveRows rows -> store.rows().liveRows(rows);
             default -> throw Invariant.violation("%s is no read of rows", wanted);
         };

@@ -16,6 +16,7 @@ import io.capstan.core.version.VersionedRow;
 import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.kernel.cell.Increments;
+import io.capstan.kernel.cell.RowWeight;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +63,14 @@ final class CellDecisions {
         this.state = state;
         this.log = log;
         sizes = new CellRowSizes(state);
+    }
+
+    /// Whether [#decide] can do without the contents of the rows.
+    boolean surelyFits(Command.ConditionalWrite operation, Function<Bytes, RowWeight> weightOf) {
+        return CellWrite.of(operation).rows().entrySet().stream()
+                .allMatch(row ->
+                        sizes.surelyFits(
+                                row.getKey(), weightOf.apply(row.getKey()), row.getValue()));
     }
 
     /// The write as it is sent; empty if the request was answered. `rowOf`: this replica's copy.

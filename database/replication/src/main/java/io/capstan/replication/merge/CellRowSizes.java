@@ -9,6 +9,7 @@ import io.capstan.core.version.VersionedRow;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.RowWeight;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,6 +53,24 @@ final class CellRowSizes {
         maxLiveBytes = state.options.maxCellRowBytes();
     }
 
+    /// Whether the write fits whatever its rows contain. It may then be admitted as if they were
+    /// empty.
+    boolean surelyFits(Bytes key, RowWeight held, Cells written) {
+        long added = promisedBytes(key) + weightOf(written);
+        return held.valueBytes() + added <= maxLiveBytes
+                && held.allBytes() + added <= maxStoredBytes();
+    }
+
+    private long maxStoredBytes() {
+        return maxLiveBytes * 3L / 2;
+    }
+
+    private long promisedBytes(Bytes key) {
+        long promised = 0;
+        for (Promise each : promises) if (each.key.equals(key)) promised += each.bytes;
+        return promised;
+    }
+
     /// Null if all rows have room. A write that only asks is then promised it.
     Outcome.@Nullable Refused admit(
             CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
@@ -75,8 +94,7 @@ final class CellRowSizes {
     private Outcome.@Nullable Refused refusal(
             Bytes key, @Nullable VersionedRow held, Cells written, boolean isPromised) {
         long weight = held == null ? 0 : held.weight();
-        long promised = 0;
-        for (Promise each : promises) if (each.key.equals(key)) promised += each.bytes;
+        long promised = promisedBytes(key);
         if (weight + promised + weightOf(written) <= maxLiveBytes) return null;
         Cells before = held == null ? Cells.NONE : CellRows.cellsOf(held);
         Cells after = before.merge(written);
@@ -89,7 +107,7 @@ final class CellRowSizes {
                             + maxLiveBytes
                             + " bytes with this write; delete or replace some of its columns, or spread the data over more rows");
         int growth = sizeOf(after) - sizeOf(before);
-        long limit = isPromised ? maxLiveBytes * 27L / 16 : maxLiveBytes * 3L / 2;
+        long limit = isPromised ? maxLiveBytes * 27L / 16 : maxStoredBytes();
         if (growth <= 0) return null;
         long stored =
                 held == null || weight + growth <= limit

@@ -42,6 +42,10 @@ public record CellWrite(Map<Bytes, Cells> rows, Bytes room) {
         return room.equals(RowRoom.ASKING);
     }
 
+    boolean hasIncrements() {
+        return rows.values().stream().anyMatch(Increments::areIn);
+    }
+
     boolean isPromised() {
         return room.equals(RowRoom.PROMISED);
     }

@@ -12,15 +12,18 @@ import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.cell.RowWeight;
 import io.capstan.kernel.log.FetchRequest;
 import io.capstan.kernel.log.FetchResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Writes to rows that keep concurrent values, or merge them ([CrdtWrites]). The coordinator first
@@ -61,7 +64,14 @@ public final class SiblingWrites {
         /// What was known before the rows were read.
         final Horizon horizon;
 
-        RowLookup(Request request, Command.ConditionalWrite operation, Horizon horizon) {
+        final long appliedBefore;
+
+        RowLookup(
+                Request request,
+                Command.ConditionalWrite operation,
+                Horizon horizon,
+                long appliedBefore) {
+            this.appliedBefore = appliedBefore;
             this.horizon = horizon;
             this.request = request;
             this.operation = operation;
@@ -92,6 +102,7 @@ public final class SiblingWrites {
     private final CellDecisions cells;
     private final Map<Long, RowLookup> lookups = new LinkedHashMap<>();
     private final Map<Bytes, UnappliedRow> unappliedRows = new TreeMap<>();
+    private final UnappliedCells unappliedCells = new UnappliedCells();
 
     public SiblingWrites(ReplicaState<?> state, LocalLog log, ReplicaProgress progress) {
         crdts = new CrdtWrites(state, log, progress);
@@ -126,12 +137,32 @@ public final class SiblingWrites {
                             + "); write it with CQL or SQL");
             return;
         }
-        if (write.needsRows()) readRows(request, operation);
-        else ready.write(request, operation, write::toRows);
+        if (!write.needsRows()) ready.write(request, operation, write::toRows);
+        else if (write.hasIncrements()) readRows(request, operation);
+        else readWeights(new RowLookup(request, operation, crdts.horizon(), log.applied()));
+    }
+
+    private void readWeights(RowLookup each) {
+        lookups.put(
+                state.out.fetch(
+                        new FetchRequest.RowWeights(
+                                List.copyOf(each.changes.keySet()), log.durable())),
+                each);
+    }
+
+    /// Only a row near its limit has to be read.
+    private void weighed(RowLookup each, List<RowWeight> stored, PreparedWriteHandler ready) {
+        Map<Bytes, RowWeight> weights = new LinkedHashMap<>();
+        for (Bytes key : each.changes.keySet())
+            weights.put(key, stored.get(weights.size()).plus(unappliedCells.weightOf(key)));
+        if (each.isTooLarge()) refuse(each);
+        else if (cells.surelyFits(each.operation, key -> Objects.requireNonNull(weights.get(key))))
+            decideCells(each, _ -> null, ready);
+        else readRows(each.request, each.operation);
     }
 
     public void readRows(Request request, Command.ConditionalWrite operation) {
-        RowLookup each = new RowLookup(request, operation, crdts.horizon());
+        RowLookup each = new RowLookup(request, operation, crdts.horizon(), log.applied());
         fetch(each, List.copyOf(each.changes.keySet()));
     }
 
@@ -144,6 +175,8 @@ public final class SiblingWrites {
     public boolean fetched(long ticket, FetchResult answer, PreparedWriteHandler ready) {
         RowLookup each = lookups.remove(ticket);
         if (each == null) return crdts.check.fetched(ticket, answer, this::readRows);
+        if (answer instanceof FetchResult.RowWeights(List<RowWeight> stored))
+            weighed(each, stored, ready);
         if (!(answer instanceof FetchResult.Rows found)) return true;
         found.rows().forEach(each::found);
         List<Bytes> keys = List.copyOf(each.changes.keySet());
@@ -151,7 +184,8 @@ public final class SiblingWrites {
         else if (!found.continuation().isEmpty())
             fetch(each, keys.subList(keys.indexOf(found.continuation()), keys.size()));
         else if (state.policy.conflict() == ConflictRule.CRDT) decideUpdates(each, ready);
-        else if (state.policy.conflict() == ConflictRule.CELLS) decideCells(each, ready);
+        else if (state.policy.conflict() == ConflictRule.CELLS)
+            decideCells(each, key -> unappliedCells.mergedWith(key, each.found.get(key)), ready);
         else decide(each, ready);
         return true;
     }
@@ -176,22 +210,16 @@ public final class SiblingWrites {
                                 name -> rows.build(name).stream().map(this::unapplied).toList()));
     }
 
-    private void decideCells(RowLookup each, PreparedWriteHandler ready) {
-        cells.decide(each.request, each.operation, key -> newest(each, key))
+    private void decideCells(
+            RowLookup each,
+            Function<Bytes, @Nullable VersionedRow> rowOf,
+            PreparedWriteHandler ready) {
+        cells.decide(each.request, each.operation, rowOf)
                 .ifPresent(write ->
                         ready.write(
                                 each.request,
                                 each.operation,
-                                name -> unappliedParts(write.toRows(name))));
-    }
-
-    /// Cells travel without the rest of their rows, so several writes to a row add up here.
-    private List<VersionedRow> unappliedParts(List<VersionedRow> parts) {
-        for (VersionedRow part : parts) {
-            UnappliedRow before = unappliedRows.get(part.key());
-            unapplied(before == null ? part : CellRows.merge(before.row, part));
-        }
-        return parts;
+                                name -> unappliedCells.add(write.toRows(name), log.last() + 1)));
     }
 
     private VersionedRow unapplied(VersionedRow row) {
@@ -232,6 +260,9 @@ public final class SiblingWrites {
 
     /// Forgets rows that are applied: later reads find them in the store.
     public void applied() {
+        long seenByAll = log.applied();
+        for (RowLookup each : lookups.values()) seenByAll = Math.min(seenByAll, each.appliedBefore);
+        unappliedCells.forgetUntil(seenByAll);
         TreeSet<Bytes> awaited = new TreeSet<>();
         for (RowLookup each : lookups.values()) awaited.addAll(each.changes.keySet());
         unappliedRows

@@ -219,7 +219,10 @@ final class TestMember {
                         : new FetchResult.Entries(found);
             }
             case FetchRequest.Chunk(long index, int number) -> chunk(index, number);
-            case FetchRequest.Rows _, FetchRequest.LiveRows _, FetchRequest.Mutations _ ->
+            case FetchRequest.Rows _,
+                    FetchRequest.LiveRows _,
+                    FetchRequest.RowWeights _,
+                    FetchRequest.Mutations _ ->
                     new FetchResult.Missing("a log orders all");
             case FetchRequest.Digest d ->
                     new FetchResult.Digest(disk.applied, disk.state.hashCode());

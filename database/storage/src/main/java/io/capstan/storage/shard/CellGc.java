@@ -11,7 +11,9 @@ import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Removes deleted and expired cells, by the rules of [TombstoneGc]: a version goes once nothing of
@@ -82,7 +84,11 @@ final class CellGc implements ShardGc {
                     return;
                 }
                 from = cursor.key().concat(ZERO);
-                visit(MergedRows.decoded(cursor.value()), horizon, batch);
+                Bytes key = cursor.key().slice(section.length(), cursor.key().length());
+                VersionedRow row = rows.pieces.whole(key, cursor.value());
+                if (RowPieces.Summary.isIn(cursor.value()) && !rows.hasChanged(key))
+                    rows.purge(row, row.versions(), batch);
+                visit(row, horizon, batch);
             }
         }
     }
@@ -104,8 +110,8 @@ final class CellGc implements ShardGc {
         VersionedRow now = rows.row(applied.key()).orElse(null);
         if (now == null || rows.hasChanged(now.key())) return;
         List<RowVersion> kept = new ArrayList<>(now.versions());
-        kept.removeIf(
-                version -> isRemovable(version, horizon) && applied.versions().contains(version));
+        Set<RowVersion> swept = new LinkedHashSet<>(applied.versions());
+        kept.removeIf(version -> isRemovable(version, horizon) && swept.contains(version));
         store(now, kept, batch);
     }
 

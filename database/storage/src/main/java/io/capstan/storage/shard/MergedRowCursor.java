@@ -14,6 +14,7 @@ final class MergedRowCursor implements AutoCloseable {
     private final KvStore.View store;
     private final Bytes section;
     private final NavigableMap<Bytes, VersionedRow> changed;
+    private final RowPieces pieces;
     private KvStore.@Nullable Cursor stored;
     private boolean hasStored;
     private Map.@Nullable Entry<Bytes, VersionedRow> ours;
@@ -24,7 +25,12 @@ final class MergedRowCursor implements AutoCloseable {
 
     private int direction = 1;
 
-    MergedRowCursor(KvStore.View store, Bytes section, NavigableMap<Bytes, VersionedRow> changed) {
+    MergedRowCursor(
+            KvStore.View store,
+            Bytes section,
+            NavigableMap<Bytes, VersionedRow> changed,
+            RowPieces pieces) {
+        this.pieces = pieces;
         this.store = store;
         this.section = section;
         this.changed = changed;
@@ -88,7 +94,7 @@ final class MergedRowCursor implements AutoCloseable {
     VersionedRow row() {
         if (ours != null && ours.getKey().equals(routingKey)) return ours.getValue();
         if (stored == null) throw new IllegalStateException("a cursor that is on no row");
-        return MergedRows.decoded(stored.value());
+        return pieces.whole(routingKey, stored.value());
     }
 
     @Override

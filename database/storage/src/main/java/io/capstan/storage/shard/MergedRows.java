@@ -20,6 +20,7 @@ import io.capstan.core.wire.VersionedRowCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.cell.RowWeight;
 import io.capstan.kernel.log.FetchResult;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
@@ -69,25 +70,21 @@ final class MergedRows {
     /// What [CellGc] has made of rows, in a batch that the store may not have yet.
     private final Map<Bytes, Optional<VersionedRow>> purged = new LinkedHashMap<>();
 
+    final RowPieces pieces;
     private final DotSet held;
     private final MergedHistory history;
     private boolean heldChanged;
     private long changedBytes;
     private ConflictRule conflictRule = ConflictRule.LWW;
 
-    /// `section`, `mutations`, `heldKey`: the keys of these three in the store; `cache`: the cache
-    /// of its rows.
+    /// `space`: that of its sections in the store; `cache`: the cache of its rows.
     MergedRows(
-            KvStore store,
-            Bytes section,
-            Bytes mutations,
-            Bytes heldKey,
-            Partitioning partitioning,
-            RowCache.CachePartition cache) {
+            KvStore store, Bytes space, Partitioning partitioning, RowCache.CachePartition cache) {
         this.store = store;
-        this.section = section;
-        this.mutations = mutations;
-        this.heldKey = heldKey;
+        section = StoreKeys.section(space, StoreKeys.MERGED);
+        mutations = StoreKeys.section(space, StoreKeys.MUTATIONS);
+        heldKey = StoreKeys.section(space, StoreKeys.HELD);
+        pieces = new RowPieces(store, section, StoreKeys.section(space, StoreKeys.PIECES));
         this.partitioning = partitioning;
         this.cache = cache;
         held =
@@ -137,9 +134,23 @@ final class MergedRows {
     /// the store.
     private void merge(VersionedRow row, boolean repairs) {
         Bytes routingKey = partitioning.routingKey(row.key());
-        Optional<VersionedRow> known = row(routingKey);
+        Optional<Bytes> stored = isUnwritten(routingKey) ? Optional.empty() : stored(routingKey);
+        if (conflictRule == ConflictRule.CELLS
+                && !repairs
+                && stored.isPresent()
+                && pieces.add(routingKey, stored.get(), row)) {
+            changedBytes += stored.get().length() + row.weight();
+            return;
+        }
+        Optional<VersionedRow> known =
+                isUnwritten(routingKey)
+                        ? row(routingKey)
+                        : stored.map(bytes -> pieces.whole(routingKey, bytes));
         VersionedRow next = known.map(ours -> CellRows.merge(conflictRule, ours, row)).orElse(row);
-        if (!repairs && known.isPresent() && known.get().equals(next)) return;
+        if (!repairs
+                && known.equals(Optional.of(next))
+                && stored.filter(RowPieces.Summary::isIn).isEmpty()) return;
+        stored.ifPresent(bytes -> pieces.joined(routingKey, bytes));
         changed.put(routingKey, next);
         changedBytes += next.weight();
         if (LiveRowScan.isLive(next, HybridTime.ZERO)) deletedRanges.rowWritten(routingKey);
@@ -187,13 +198,31 @@ final class MergedRows {
         if (pending != null) return Optional.of(pending);
         Optional<VersionedRow> rest = purged.isEmpty() ? null : purged.get(routingKey);
         if (rest != null) return rest;
+        return stored(routingKey).map(stored -> pieces.whole(routingKey, stored));
+    }
+
+    private boolean isUnwritten(Bytes routingKey) {
+        return changed.containsKey(routingKey)
+                || (!purged.isEmpty() && purged.containsKey(routingKey));
+    }
+
+    /// The row, or the summary of its pieces.
+    private Optional<Bytes> stored(Bytes routingKey) {
         RowCache.CachedRow known = cache.find(routingKey);
-        if (known != null) return known.row().map(row -> decoded(row.value()));
+        if (known != null) return known.row().map(Row::value);
         Optional<Bytes> stored = store.latest().get(section.concat(routingKey));
-        Optional<VersionedRow> found = stored.map(MergedRows::decoded);
-        if (found.isEmpty() || isPermanent(found.get()))
+        if (stored.isEmpty()
+                || (!RowPieces.Summary.isIn(stored.get()) && isPermanent(decoded(stored.get()))))
             cache.add(routingKey, stored.map(bytes -> cacheableRow(routingKey, bytes)));
-        return found;
+        return stored;
+    }
+
+    RowWeight weight(Bytes routingKey) {
+        Optional<RowWeight> weight =
+                isUnwritten(routingKey)
+                        ? row(routingKey).map(RowWeight::of)
+                        : stored(routingKey).map(stored -> pieces.weight(routingKey, stored));
+        return weight.orElse(RowWeight.NONE);
     }
 
     /// Turns stored rows into the form in which they may leave this replica: without cells that the
@@ -208,6 +237,9 @@ final class MergedRows {
     void purge(VersionedRow row, List<RowVersion> kept, KvBatch batch) {
         Optional<VersionedRow> rest =
                 kept.isEmpty() ? Optional.empty() : Optional.of(new VersionedRow(row.key(), kept));
+        store.latest()
+                .get(section.concat(row.key()))
+                .ifPresent(stored -> pieces.delete(row.key(), stored, batch));
         if (rest.isEmpty()) batch.delete(section.concat(row.key()));
         else batch.put(section.concat(row.key()), encoded(rest.get()));
         if (kept.size() < row.versions().size()) history.removed(row);
@@ -251,7 +283,7 @@ final class MergedRows {
     }
 
     MergedRowCursor cursor() {
-        return new MergedRowCursor(store.latest(), section, changed);
+        return new MergedRowCursor(store.latest(), section, changed, pieces);
     }
 
     /// Passes the rows from the routing key `from` on that have a value, and deleted ones that one
@@ -349,7 +381,7 @@ final class MergedRows {
 
     /// Whether the row has changed since the last batch.
     boolean hasChanged(Bytes routingKey) {
-        return changed.containsKey(routingKey);
+        return changed.containsKey(routingKey) || pieces.hasChanged(routingKey);
     }
 
     /// Deletes the record of which keys these mutations wrote: every replica holds them, so nobody
@@ -367,6 +399,7 @@ final class MergedRows {
     // ---- batches ----------------------------------------------------------------------------
 
     void addTo(KvBatch batch) {
+        pieces.addTo(batch);
         changed.forEach((routingKey, row) -> {
             Bytes stored = encoded(row);
             batch.put(section.concat(routingKey), stored);
@@ -385,6 +418,7 @@ final class MergedRows {
     void clear() {
         permanent.forEach(cache::update);
         permanent.clear();
+        pieces.written(cache::remove);
         changed.clear();
         changedBytes = 0;
         purgesWritten();
@@ -402,7 +436,7 @@ final class MergedRows {
                 .concat(Bytes.ofLong(dot.number()));
     }
 
-    private static Bytes encoded(VersionedRow row) {
+    static Bytes encoded(VersionedRow row) {
         WireWriter out = new WireWriter();
         VersionedRowCodec.INSTANCE.write(row, out);
         return out.bytes();

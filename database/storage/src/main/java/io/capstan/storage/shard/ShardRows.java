@@ -67,14 +67,7 @@ public final class ShardRows {
                                 span,
                                 partitioning,
                                 time -> changes.viewOver(latest(), time)));
-        merged =
-                new MergedRows(
-                        store,
-                        section(StoreKeys.MERGED),
-                        section(StoreKeys.MUTATIONS),
-                        section(StoreKeys.HELD),
-                        partitioning,
-                        cache.newPartition());
+        merged = new MergedRows(store, layout.ownSpace(), partitioning, cache.newPartition());
     }
 
     private Bytes section(byte kind) {
@@ -170,7 +163,9 @@ public final class ShardRows {
         }
         Bytes section = section(StoreKeys.MERGED);
         Bytes until = range.until().isEmpty() ? section.prefixEnd() : section.concat(range.until());
-        return store.estimatedBytes(section.concat(range.from()), until);
+        VersionSpan pieces = new VersionSpan(section(StoreKeys.PIECES), range);
+        return store.estimatedBytes(section.concat(range.from()), until)
+                + store.estimatedBytes(pieces.from(), pieces.until());
     }
 
     /// Switches to the rows of a leaderless table, with this rule for concurrent versions.
@@ -341,7 +336,8 @@ public final class ShardRows {
         return changes.bytes() + merged.changedBytes();
     }
 
-    void addTo(KvBatch batch) {
+    void addTo(KvBatch batch, ClusterVersion version) {
+        merged.pieces.useVersion(version);
         changes.addTo(batch);
         cleared.drainTo(batch);
         merged.addTo(batch);
@@ -363,6 +359,16 @@ public final class ShardRows {
     /// The mutations that the replica holds.
     public DotSet held() {
         return merged.held();
+    }
+
+    /// The most live bytes in a row of cells, from which follows when a row counts as large.
+    public void useCellRowLimit(int bytes) {
+        merged.pieces.useRowLimit(bytes);
+    }
+
+    public FetchResult.RowWeights weights(List<Bytes> keys) {
+        return new FetchResult.RowWeights(
+                keys.stream().map(partitioning::routingKey).map(merged::weight).toList());
     }
 
     /// Reads rows with all their versions.

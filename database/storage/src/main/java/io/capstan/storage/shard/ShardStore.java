@@ -536,7 +536,7 @@ public final class ShardStore {
         draining = true;
         long generation = pointer.generation();
         if (inStore.index() < 0) StateGenerations.switchTo(store.latest(), shard, pointer, batch);
-        rows.addTo(batch);
+        rows.addTo(batch, version);
         transactions.drainTo(batch, version);
         dedup.drainChanges((client, row) -> putOrDelete(batch, client, row));
         if (descriptorChanged) {

@@ -27,6 +27,7 @@ import java.nio.ByteBuffer;
 /// | `v` | n | routing key, escaped; inverted time | a version of a row |
 /// | `k` | n | | a time from which on no version has been removed |
 /// | `w` | n | routing key | a row with all its versions, in leaderless tables |
+/// | `n` | n | routing key, escaped; inverted number | one of a large row's [RowPieces] |
 /// | `m` | n | writer's replica, epoch, number | the keys that a mutation wrote |
 /// | `h` | n | | the mutations held |
 /// | `x` | n | attempt, part | a prepared part of a transaction |
@@ -52,6 +53,7 @@ final class StoreKeys {
     static final byte DEDUP = 'r';
     static final byte VERSIONS = 'v';
     static final byte MERGED = 'w';
+    static final byte PIECES = 'n';
     static final byte MUTATIONS = 'm';
     static final byte HELD = 'h';
     static final byte PREPARED = 'x';

@@ -20,6 +20,7 @@ final class MemoryStore implements KvStore {
 
         @Override
         public Optional<Bytes> get(Bytes key) {
+            movedBytes += rows.getOrDefault(key, Bytes.EMPTY).length();
             return Optional.ofNullable(rows.get(key));
         }
 
@@ -63,6 +64,7 @@ final class MemoryStore implements KvStore {
 
         @Override
         public Bytes value() {
+            movedBytes += at.getValue().length();
             return at.getValue();
         }
 
@@ -74,6 +76,9 @@ final class MemoryStore implements KvStore {
 
     /// How many rows cursors have moved to.
     long visited;
+
+    /// The bytes of the values that were read or written.
+    long movedBytes;
 
     @Override
     public View latest() {
@@ -87,6 +92,7 @@ final class MemoryStore implements KvStore {
 
     @Override
     public WriteResult write(KvBatch batch) {
+        movedBytes += batch.bytes();
         for (KvBatch.Change change : batch.changes())
             switch (change) {
                 case KvBatch.Change.Put put -> rows.put(put.key(), put.value());

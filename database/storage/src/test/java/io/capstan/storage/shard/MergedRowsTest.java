@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /// Compares cached rows with the store.
 class MergedRowsTest {
-    private static final Bytes SECTION = Bytes.utf8("r");
+    private static final Bytes SPACE = StoreKeys.generation(ShardFixtures.SHARD, 1);
+    private static final Bytes SECTION = StoreKeys.section(SPACE, StoreKeys.MERGED);
     private static final WriterIncarnation ORIGIN = new WriterIncarnation(new ReplicaId(1), 1);
 
     private final MemoryStore store = new MemoryStore();
@@ -33,13 +34,7 @@ class MergedRowsTest {
     private long writes;
 
     private MergedRows over(RowCache cache) {
-        return new MergedRows(
-                store,
-                SECTION,
-                Bytes.utf8("m"),
-                Bytes.utf8("h"),
-                Partitioning.RANGE,
-                cache.newPartition());
+        return new MergedRows(store, SPACE, Partitioning.RANGE, cache.newPartition());
     }
 
     private static Bytes key(int number) {

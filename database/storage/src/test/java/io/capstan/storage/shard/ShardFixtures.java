@@ -24,6 +24,7 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.VectorClock;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.kernel.port.KvBatch;
@@ -87,6 +88,17 @@ final class ShardFixtures {
         shard.drainTo(batch, version);
         store.write(batch);
         shard.written();
+    }
+
+    /// Runs a whole pass of garbage collection.
+    static void collect(
+            KvStore store, ShardStore shard, VectorClock everywhere, HybridTime horizon) {
+        ShardGc collector = shard.rows().garbageCollector(everywhere);
+        for (boolean isOver = false; !isOver; ) {
+            KvBatch batch = new KvBatch();
+            isOver = collector.runStep(horizon, 100, batch);
+            store.write(batch);
+        }
     }
 
     static RequestTag tag(long client, long number, long lowest, long expiry) {

@@ -105,6 +105,7 @@ public final class TraceDigest {
                     combine(combine(7, rows.size()), of(more));
             case FetchResult.Mutations(var whole, var rows, var _) ->
                     combine(combine(6, whole.size()), rows.size());
+            case FetchResult.RowWeights(var weights) -> combine(8, weights.size());
             case FetchResult.Missing _ -> 4;
         };
     }
