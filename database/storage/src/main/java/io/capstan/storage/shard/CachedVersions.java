@@ -1,30 +1,33 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.port.KvStore;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A snapshot of the store for one reader thread, in which ranges that earlier scans have read come
-/// from their [VersionBlock]s. It can pack the other ranges that it reads into new blocks.
-final class CachedVersions implements KvStore.View {
-    private final KvStore.View store;
-    private final List<VersionBlock> blocks;
-    private final int newBlockBytes;
+/// The store for a reader at the time `asOf`. A forward scan shows one version of each row: that of
+/// the time, or the newest if all are later. It reads [VersionBlock]s where there are some, and
+/// packs new ones in the gaps.
+record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf) implements KvStore.View {
+    /// A block that has no neighbour must save one step for so many bytes of a full one: 32 steps
+    /// as a rule. So short scans make no objects for single rows.
+    private static final int BLOCK_BYTES_PER_STEP = 2_048;
 
-    /// For the loop, once the reader has ended.
-    final List<VersionBlock> used = new ArrayList<>();
+    /// Blocks that are true for the store.
+    interface Blocks {
+        Blocks NONE = _ -> null;
 
-    final List<VersionBlock> packed = new ArrayList<>();
+        @Nullable VersionBlock firstEndingAfter(Bytes key);
 
-    /// `blocks`: ascending, and true for this snapshot. `newBlockBytes`: 0 to pack none.
-    CachedVersions(KvStore.View store, List<VersionBlock> blocks, int newBlockBytes) {
-        this.store = store;
-        this.blocks = blocks;
-        this.newBlockBytes = newBlockBytes;
+        /// 0 to pack none.
+        default int newBlockBytes() {
+            return 0;
+        }
+
+        default void used(VersionBlock block) {}
+
+        default void packed(VersionBlock block) {}
     }
 
     @Override
@@ -48,27 +51,17 @@ final class CachedVersions implements KvStore.View {
         return store.scanVersions(from, until);
     }
 
-    private @Nullable VersionBlock firstEndingAfter(Bytes key) {
-        int low = 0;
-        for (int high = blocks.size(); low < high; ) {
-            int middle = (low + high) >>> 1;
-            if (blocks.get(middle).until.compareTo(key) <= 0) low = middle + 1;
-            else high = middle;
-        }
-        return low < blocks.size() ? blocks.get(low) : null;
-    }
-
-    /// Reads blocks, and the store in the gaps between them.
     private final class BlockCursor implements KvStore.Cursor {
         private final Bytes until;
 
-        /// Where the present block or gap ends.
-        private Bytes end;
+        /// Over the present block or gap, which ends at `end`.
+        private KvStore.@Nullable Cursor rows;
 
-        private @Nullable VersionBlock block;
-        private int index;
-        private int endIndex;
-        private KvStore.@Nullable Cursor gap;
+        private Bytes end;
+        private @Nullable BlockPacker packer;
+        private boolean hasNeighbour;
+        private Bytes key = Bytes.EMPTY;
+        private Bytes value = Bytes.EMPTY;
 
         BlockCursor(Bytes from, Bytes until) {
             this.until = until;
@@ -77,47 +70,66 @@ final class CachedVersions implements KvStore.View {
 
         @Override
         public boolean next() {
-            while (!(block != null ? ++index < endIndex : gap != null && gap.next())) {
+            while (rows == null || !rows.next()) {
+                boolean isLast = end.compareTo(until) >= 0;
+                hasNeighbour |= rows != null && !isLast;
+                if (packer != null && isWorthPacking()) packer.packUntil(end);
                 close();
-                if (end.compareTo(until) >= 0) return false;
-                open(end);
+                if (isLast) return false;
+                rows = open(end);
             }
+            key = rows.key();
+            value = rows.value();
+            if (StoreKeys.stamp(key).isAfter(asOf) && !(rows instanceof OneVersionCursor))
+                lookUpEarlier();
             return true;
         }
 
-        private void open(Bytes from) {
-            VersionBlock next = firstEndingAfter(from);
+        private KvStore.Cursor open(Bytes from) {
+            VersionBlock next = blocks.firstEndingAfter(from);
             if (next != null && next.contains(from)) {
-                block = next;
-                index = next.countBefore(from) - 1;
-                endIndex = next.countBefore(until);
-                end = next.until;
-                used.add(next);
-                return;
+                end = next.until();
+                blocks.used(next);
+                return next.scan(from, until);
             }
-            end = next != null && next.from.compareTo(until) < 0 ? next.from : until;
-            KvStore.Cursor stored = store.scan(from, end);
-            gap =
-                    newBlockBytes == 0
-                            ? stored
-                            : new PackingCursor(stored, from, end, newBlockBytes, packed);
+            end = next != null && next.from().compareTo(until) < 0 ? next.from() : until;
+            int blockBytes = blocks.newBlockBytes();
+            packer = blockBytes == 0 ? null : new BlockPacker(from, blockBytes, blocks::packed);
+            return new OneVersionCursor(
+                    store, from, end, asOf, packer == null ? (_, _) -> {} : packer::add);
+        }
+
+        private void lookUpEarlier() {
+            try (KvStore.Cursor earlier =
+                    store.scanVersions(StoreKeys.withStamp(key, asOf), StoreKeys.afterRowOf(key))) {
+                if (!earlier.next()) return;
+                key = earlier.key();
+                value = earlier.value();
+            }
+        }
+
+        private boolean isWorthPacking() {
+            return rows instanceof OneVersionCursor gap
+                    && (hasNeighbour
+                            || gap.steps() >= blocks.newBlockBytes() / BLOCK_BYTES_PER_STEP);
         }
 
         @Override
         public Bytes key() {
-            return block != null ? block.key(index) : Objects.requireNonNull(gap).key();
+            return key;
         }
 
         @Override
         public Bytes value() {
-            return block != null ? block.value(index) : Objects.requireNonNull(gap).value();
+            return value;
         }
 
         @Override
         public void close() {
-            if (gap != null) gap.close();
-            gap = null;
-            block = null;
+            if (packer != null && isWorthPacking()) packer.packRest();
+            if (rows != null) rows.close();
+            rows = null;
+            packer = null;
         }
     }
 }

@@ -80,8 +80,15 @@ public final class PartReader implements Readers.Job {
             HybridTime time) {
         boolean isLong = part.ranges().size() == 1 && part.limit() > Query.MAX_ROWS;
         ScanCache.Reading reading =
-                cache.begin(snapshot, new VersionSpan(shard.section(), part.span()), isLong, time);
-        return new PartReader(snapshot, reading.versions, reading, shard, partitioning, part, time);
+                cache.begin(new VersionSpan(shard.section(), part.span()), isLong, time);
+        return new PartReader(
+                snapshot,
+                new CachedVersions(snapshot, reading, time),
+                reading,
+                shard,
+                partitioning,
+                part,
+                time);
     }
 
     /// Call it on the loop, after the job has run.

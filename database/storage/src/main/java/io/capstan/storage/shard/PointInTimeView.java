@@ -27,12 +27,11 @@ final class PointInTimeView implements RowView {
     /// entries.
     record Times(HybridTime asOf, HybridTime liveAt, HybridTime log) {}
 
-    /// After skipping this many older versions of a row, a scan seeks to the next row instead of
-    /// continuing.
+    /// A [KeyWalk] looks a key up if it lies more rows ahead.
     private static final int WALK = 8;
 
-    /// After skipping this many later versions, a scan shows rows that did not exist yet as
-    /// deleted. So its page ends, although a large commit may have added millions.
+    /// After skipping this many later rows, a scan shows rows that did not exist yet as deleted. So
+    /// its page ends, although a large commit may have added millions.
     private static final int MAX_UNCOUNTED = 4_096;
 
     private static final byte DELETED = 0;
@@ -49,6 +48,7 @@ final class PointInTimeView implements RowView {
     private final Supplier<SortedMap<Bytes, Optional<Row>>> overlay;
     private final RowCache.CachePartition cache;
     private final DeletedRanges deletedRanges;
+    private CachedVersions.Blocks blocks = CachedVersions.Blocks.NONE;
 
     PointInTimeView(
             KvStore.View store,
@@ -66,6 +66,12 @@ final class PointInTimeView implements RowView {
         this.overlay = overlay;
         this.cache = cache;
         this.deletedRanges = deletedRanges;
+    }
+
+    /// Lets its scans read and pack these blocks.
+    PointInTimeView using(CachedVersions.Blocks cached) {
+        blocks = cached;
+        return this;
     }
 
     /// A version's stored form.
@@ -151,7 +157,7 @@ final class PointInTimeView implements RowView {
     /// statement, it walks from each to the next. That saves a seek, and leaves the cache to other
     /// readers.
     final class KeyWalk implements TransactionReader.RowGetter {
-        private final RowCursor walk = new RowCursor();
+        private final RowCursor walk = new RowCursor(CachedVersions.Blocks.NONE);
 
         /// The key that was asked last, if the walk stands on the first row from there on.
         private @Nullable Bytes reached;
@@ -206,7 +212,7 @@ final class PointInTimeView implements RowView {
     void scanFrom(Bytes from, RowVisitor visitor) {
         boolean isNewest = asOf.equals(HybridTime.MAX);
         DeletedRanges.Run run = deletedRanges.newRun();
-        try (RowCursor walk = new RowCursor()) {
+        try (RowCursor walk = new RowCursor(blocks)) {
             boolean more = walk.seek(from);
             while (more) {
                 Bytes key = walk.routingKey;
@@ -280,12 +286,16 @@ final class PointInTimeView implements RowView {
 
     /// Walks over the rows, deleted ones included: those of the store, and over them the overlay.
     private final class RowCursor implements AutoCloseable {
-        private final StoredRowCursor stored = new StoredRowCursor();
+        private final StoredRowCursor stored;
         private boolean hasStored;
         private Iterator<Map.Entry<Bytes, Optional<Row>>> pending = Collections.emptyIterator();
         private Map.@Nullable Entry<Bytes, Optional<Row>> change;
         private Bytes routingKey = Bytes.EMPTY;
         private Optional<Row> row = Optional.empty();
+
+        RowCursor(CachedVersions.Blocks cached) {
+            stored = new StoredRowCursor(new CachedVersions(store, cached, asOf));
+        }
 
         /// Moves to the first row at or after this routing key; false if there is none.
         boolean seek(Bytes from) {
@@ -321,62 +331,31 @@ final class PointInTimeView implements RowView {
     /// Walks over the rows of the store, one step for each row.
     private final class StoredRowCursor implements AutoCloseable {
         private KvStore.@Nullable Cursor cursor;
-        private int laterVersions;
-
-        /// The cursor is on the next row already.
-        private boolean isAhead;
-
+        private final CachedVersions versions;
+        private int laterRows;
         private Bytes routingKey = Bytes.EMPTY;
         private Optional<Row> row = Optional.empty();
 
-        boolean seek(Bytes from) {
-            isAhead = false;
-            return open(span.from(from)) && find();
+        StoredRowCursor(CachedVersions versions) {
+            this.versions = versions;
         }
 
-        private boolean open(Bytes from) {
+        boolean seek(Bytes from) {
             close();
-            KvStore.Cursor opened = span.scan(store, from);
-            cursor = opened;
-            return opened.next();
+            cursor = span.scan(versions, span.from(from));
+            return next();
         }
 
         /// Moves to the next row that has a version at the view's time.
         boolean next() {
-            boolean hasMore = isAhead || skipVersions();
-            isAhead = false;
-            return hasMore && find();
-        }
-
-        private boolean find() {
-            KvStore.Cursor at = cursor;
-            if (at == null) return false;
-            while (StoreKeys.stamp(at.key()).value() > asOf.value()) {
-                Bytes later = at.key();
-                if (!at.next()) return false;
-                if (++laterVersions > MAX_UNCOUNTED && !StoreKeys.sameRow(later, at.key())) {
-                    routingKey = StoreKeys.routingKey(later);
-                    row = Optional.empty();
-                    isAhead = true;
-                    return true;
-                }
+            while (cursor != null && cursor.next()) {
+                boolean isLater = StoreKeys.stamp(cursor.key()).isAfter(asOf);
+                if (isLater && ++laterRows <= MAX_UNCOUNTED) continue;
+                routingKey = StoreKeys.routingKey(cursor.key());
+                row = isLater ? Optional.empty() : row(routingKey, cursor);
+                return true;
             }
-            routingKey = StoreKeys.routingKey(at.key());
-            row = row(routingKey, at);
-            return true;
-        }
-
-        /// Skips the older versions of this row; false at the end of the shard.
-        private boolean skipVersions() {
-            KvStore.Cursor at = cursor;
-            if (at == null) return false;
-            Bytes key = at.key();
-            for (int walked = 0; walked < WALK; walked++) {
-                if (!at.next()) return false;
-                if (!StoreKeys.sameRow(at.key(), key)) return true;
-            }
-            Bytes nextRow = StoreKeys.afterVersions(span.section(), routingKey);
-            return at.skipTo(nextRow) ? at.next() : open(nextRow);
+            return false;
         }
 
         @Override

@@ -3,22 +3,34 @@ package io.capstan.storage.shard;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
-import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The [VersionBlock]s that long scans have packed, for all shards of a node. Reading a version
-/// from one is several times faster than from the store. They share the limit of the [RowCache].
+/// The [VersionBlock]s that scans have packed, for all shards of a node. Reading a row from one is
+/// several times faster than from the store, and meets no old versions. They share the limit of the
+/// [RowCache].
 ///
-/// Invariant: a block has every version that the store has in its range. So a write removes the
-/// block of its row, and a new block is not taken if a write has met it since its snapshot.
+/// Invariant: a block has the newest version of every row in its range. So a write updates or
+/// removes the block of its row, and a reader's new block is not taken if a write has met it since
+/// its snapshot.
 final class ScanCache {
-    /// A write removes this much, and a scan reads it again.
     private static final int BLOCK_BYTES = 64 << 10;
+
+    /// A block that is larger, by long rows or by new ones, is not kept.
+    private static final int MAX_BLOCK_BYTES = 4 * BLOCK_BYTES;
+
+    /// Neighbours are joined if they have no more than this together.
+    private static final int MAX_JOINED_BYTES = 16 << 10;
+
+    /// A block that gets more writes between two reads costs more than it saves, and is removed.
+    private static final int MAX_UNREAD_WRITES = 32;
+
+    /// A part reads the store after so many.
+    private static final int MAX_BLOCKS_OF_PART = 1_024;
 
     /// Only a block that was unused for this long gives way to another. Otherwise a table that does
     /// not fit would replace all blocks with each scan, and never find one.
@@ -27,10 +39,23 @@ final class ScanCache {
     /// After more writes during one part, none of its blocks is taken.
     private static final int MAX_NOTED_WRITES = 256;
 
-    private record Use(Partition partition, long millis) {}
+    private static final class CachedBlock {
+        final Partition partition;
+        VersionBlock block;
+        long usedMillis;
+        int unreadWrites;
+
+        CachedBlock(Partition partition, VersionBlock block) {
+            this.partition = partition;
+            this.block = block;
+        }
+    }
 
     /// The least recently used first.
-    private final LinkedHashMap<VersionBlock, Use> uses = new LinkedHashMap<>();
+    private final LinkedHashSet<CachedBlock> uses = new LinkedHashSet<>();
+
+    /// The latest time of a read.
+    private long nowMillis;
 
     private final RowCache rows;
     private final int blockBytes;
@@ -46,85 +71,165 @@ final class ScanCache {
     }
 
     void evictOldest() {
-        Map.Entry<VersionBlock, Use> oldest = uses.firstEntry();
-        oldest.getValue().partition().remove(oldest.getKey());
+        uses.getFirst().partition.remove(uses.getFirst());
     }
 
-    private boolean hasRoom(HybridTime now) {
+    private boolean hasRoom() {
         return rows.hasRoomForBlock(blockBytes)
-                || (!uses.isEmpty()
-                        && now.millis() - uses.firstEntry().getValue().millis() > IDLE_MILLIS);
+                || (!uses.isEmpty() && nowMillis - uses.getFirst().usedMillis > IDLE_MILLIS);
     }
 
     /// The blocks of one state of a shard.
-    final class Partition {
-        private final TreeMap<Bytes, VersionBlock> byStart = new TreeMap<>();
+    final class Partition implements CachedVersions.Blocks {
+        private final TreeMap<Bytes, CachedBlock> byEnd = new TreeMap<>();
         private final List<Reading> packing = new ArrayList<>();
 
-        /// What readers get; null after a change.
-        private @Nullable List<VersionBlock> published = List.of();
+        /// The store has this new version, which is the newest of its row.
+        void written(Bytes storeKey, Bytes stored) {
+            CachedBlock cached = changing(storeKey);
+            if (cached == null) return;
+            if (++cached.unreadWrites > MAX_UNREAD_WRITES
+                    || cached.block.sizeBytes() + stored.length() > MAX_BLOCK_BYTES) {
+                remove(cached);
+                return;
+            }
+            bytes -= cached.block.sizeBytes();
+            cached.block = cached.block.with(storeKey, stored);
+            bytes += cached.block.sizeBytes();
+            rows.evictToLimit();
+        }
 
-        /// The store has a new version with this key.
-        void written(Bytes storeKey) {
+        /// The store is about to lose this deletion, which scans should not pass for ever.
+        void collected(Bytes storeKey) {
+            CachedBlock cached = changing(storeKey);
+            if (cached != null) remove(cached);
+        }
+
+        private @Nullable CachedBlock changing(Bytes storeKey) {
             for (int i = 0; i < packing.size(); i++) packing.get(i).written(storeKey);
-            Map.Entry<Bytes, VersionBlock> before = byStart.floorEntry(storeKey);
-            if (before != null && before.getValue().contains(storeKey)) remove(before.getValue());
+            CachedBlock next = endingAfter(storeKey);
+            return next != null && next.block.contains(storeKey) ? next : null;
         }
 
         /// Any versions may have been added.
         void clear() {
-            List.copyOf(byStart.values()).forEach(this::remove);
+            List.copyOf(byEnd.values()).forEach(this::remove);
             packing.clear();
         }
 
-        private void remove(VersionBlock block) {
-            byStart.remove(block.from);
-            uses.remove(block);
-            bytes -= block.sizeBytes();
-            published = null;
+        private VersionBlock remove(CachedBlock cached) {
+            byEnd.remove(cached.block.until());
+            uses.remove(cached);
+            bytes -= cached.block.sizeBytes();
+            return cached.block;
         }
 
-        private void add(VersionBlock block, HybridTime now) {
-            Map.Entry<Bytes, VersionBlock> before = byStart.lowerEntry(block.until);
-            if (!hasRoom(now)
-                    || (before != null && before.getValue().until.compareTo(block.from) > 0))
-                return;
-            byStart.put(block.from, block);
-            uses.put(block, new Use(this, now.millis()));
-            bytes += block.sizeBytes();
-            published = null;
+        private @Nullable CachedBlock endingAfter(Bytes key) {
+            Map.Entry<Bytes, CachedBlock> next = byEnd.higherEntry(key);
+            return next == null ? null : next.getValue();
+        }
+
+        @Override
+        public @Nullable VersionBlock firstEndingAfter(Bytes key) {
+            CachedBlock next = endingAfter(key);
+            return next == null ? null : next.block;
+        }
+
+        @Override
+        public int newBlockBytes() {
+            return blockBytes > 0 && hasRoom() ? blockBytes : 0;
+        }
+
+        @Override
+        public void used(VersionBlock block) {
+            CachedBlock cached = byEnd.get(block.until());
+            if (cached == null) return;
+            cached.usedMillis = nowMillis;
+            cached.unreadWrites = 0;
+            uses.addLast(cached);
+        }
+
+        @Override
+        public void packed(VersionBlock block) {
+            CachedBlock next = endingAfter(block.from());
+            int gap = next == null ? 1 : next.block.from().compareTo(block.until());
+            if (gap < 0 || block.sizeBytes() > MAX_BLOCK_BYTES || !hasRoom()) return;
+            CachedBlock before = byEnd.get(block.from());
+            VersionBlock joined = block;
+            if (before != null && fitTogether(before.block, joined))
+                joined = remove(before).followedBy(joined);
+            if (next != null && gap == 0 && fitTogether(joined, next.block))
+                joined = joined.followedBy(remove(next));
+            byEnd.put(joined.until(), new CachedBlock(this, joined));
+            used(joined);
+            bytes += joined.sizeBytes();
             rows.evictToLimit();
         }
 
+        private boolean fitTogether(VersionBlock one, VersionBlock other) {
+            return one.sizeBytes() + other.sizeBytes()
+                    <= Math.min(MAX_JOINED_BYTES, 8 * blockBytes);
+        }
+
+        /// For a scan on the loop, which must end before the next write.
+        CachedVersions.Blocks at(HybridTime now) {
+            nowMillis = Math.max(nowMillis, now.millis());
+            return this;
+        }
+
         /// Begins to read a span of a snapshot that was taken just now.
-        Reading begin(KvStore.View snapshot, VersionSpan span, boolean isLong, HybridTime now) {
-            if (published == null) published = List.copyOf(byStart.values());
-            boolean packs = isLong && blockBytes > 0 && hasRoom(now);
-            var reading =
-                    new Reading(
-                            this,
-                            new CachedVersions(snapshot, published, packs ? blockBytes : 0),
-                            span,
-                            now);
-            if (packs) packing.add(reading);
+        Reading begin(VersionSpan span, boolean isLong, HybridTime now) {
+            var reading = new Reading(this, span, isLong ? at(now).newBlockBytes() : 0);
+            if (reading.newBlockBytes > 0) packing.add(reading);
             return reading;
         }
     }
 
-    /// One part of a scan. Only its `versions` belong to the reader thread.
-    final class Reading {
-        final CachedVersions versions;
+    /// One part of a scan. The reader thread uses it only as [CachedVersions.Blocks].
+    static final class Reading implements CachedVersions.Blocks {
         private final Partition partition;
         private final KeyRange storeKeys;
-        private final HybridTime time;
+        private final int newBlockBytes;
         private final List<Bytes> writes = new ArrayList<>();
+        private final List<VersionBlock> blocks = new ArrayList<>();
+        private final List<VersionBlock> used = new ArrayList<>();
+        private final List<VersionBlock> packed = new ArrayList<>();
 
-        private Reading(
-                Partition partition, CachedVersions versions, VersionSpan span, HybridTime time) {
+        private Reading(Partition partition, VersionSpan span, int newBlockBytes) {
             this.partition = partition;
-            this.versions = versions;
-            this.time = time;
+            this.newBlockBytes = newBlockBytes;
             storeKeys = new KeyRange(span.from(), span.until());
+            for (CachedBlock each : partition.byEnd.tailMap(storeKeys.from(), false).values()) {
+                if (blocks.size() == MAX_BLOCKS_OF_PART
+                        || each.block.from().compareTo(storeKeys.until()) >= 0) break;
+                blocks.add(each.block);
+            }
+        }
+
+        @Override
+        public @Nullable VersionBlock firstEndingAfter(Bytes key) {
+            int low = 0;
+            for (int high = blocks.size(); low < high; ) {
+                int middle = (low + high) >>> 1;
+                if (blocks.get(middle).until().compareTo(key) <= 0) low = middle + 1;
+                else high = middle;
+            }
+            return low < blocks.size() ? blocks.get(low) : null;
+        }
+
+        @Override
+        public int newBlockBytes() {
+            return newBlockBytes;
+        }
+
+        @Override
+        public void used(VersionBlock block) {
+            used.add(block);
+        }
+
+        @Override
+        public void packed(VersionBlock block) {
+            packed.add(block);
         }
 
         private void written(Bytes storeKey) {
@@ -133,12 +238,10 @@ final class ScanCache {
         }
 
         void end() {
-            var use = new Use(partition, time.millis());
-            for (VersionBlock block : versions.used)
-                if (uses.containsKey(block)) uses.putLast(block, use);
+            used.forEach(partition::used);
             if (!partition.packing.remove(this) || writes.size() > MAX_NOTED_WRITES) return;
-            for (VersionBlock block : versions.packed)
-                if (writes.stream().noneMatch(block::contains)) partition.add(block, time);
+            for (VersionBlock block : packed)
+                if (writes.stream().noneMatch(block::contains)) partition.packed(block);
         }
     }
 }

@@ -205,6 +205,13 @@ public final class ShardRows {
                 : changes.viewOver(versionsIn(store.latest(), true), HybridTime.MAX);
     }
 
+    /// The same for a client's query, which may use the [ScanCache].
+    RowView newestForQuery(HybridTime applied) {
+        return mergesConcurrentWrites || cleared.overlap(span.range())
+                ? newest(applied)
+                : changes.snapshotOver(latest(), HybridTime.MAX);
+    }
+
     /// The rows as of a time. Everything applied must already be in the store.
     RowView at(HybridTime asOf) {
         Invariant.check(changes.isEmpty(), "%s is read at %s within a batch", layout.shard(), asOf);
@@ -252,7 +259,7 @@ public final class ShardRows {
     NewestRows programRows(HybridTime time) {
         KvStore.View view = latest();
         return new NewestRows(
-                changes.viewOver(view, HybridTime.MAX),
+                changes.snapshotOver(view, HybridTime.MAX),
                 new SnapshotRows(view, span, time),
                 changes::newestRows);
     }

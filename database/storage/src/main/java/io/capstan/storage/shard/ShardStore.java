@@ -442,7 +442,7 @@ public final class ShardStore {
     /// Scans and digests cover the present bounds, which the caller compares with those it expects.
     public Outcome read(Query query) {
         if (query instanceof Query.Digest digest) return readAt(digest, digest.at());
-        return answer(query, newest());
+        return answer(query, rows.newestForQuery(applied.stamp()));
     }
 
     /// Like [#read], with the same pages on all replicas at this index. They keep different deleted

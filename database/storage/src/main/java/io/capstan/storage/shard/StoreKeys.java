@@ -136,6 +136,17 @@ final class StoreKeys {
         return row(versions, routingKey, 2, 0, false);
     }
 
+    /// Just after all versions of this version's row.
+    static Bytes afterRowOf(Bytes versionKey) {
+        return versionKey.slice(0, versionKey.length() - Long.BYTES).prefixEnd();
+    }
+
+    static Bytes withStamp(Bytes versionKey, HybridTime stamp) {
+        return versionKey
+                .slice(0, versionKey.length() - Long.BYTES)
+                .concat(Bytes.ofLong(~stamp.value()));
+    }
+
     static HybridTime stamp(Bytes versionKey) {
         return new HybridTime(~versionKey.longAt(versionKey.length() - Long.BYTES));
     }

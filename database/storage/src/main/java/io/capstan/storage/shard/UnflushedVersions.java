@@ -105,11 +105,12 @@ final class UnflushedVersions {
                 deletedRanges);
     }
 
-    /// Like [#viewOver], but uses the faster view of the newest rows if no entry is later.
+    /// Like [#viewOver], but uses the faster view of the newest rows if no entry is later, and the
+    /// [ScanCache]. `store` must not jump over cleared ranges.
     PointInTimeView snapshotOver(KvStore.View store, HybridTime time) {
-        return time.equals(HybridTime.MAX) || logTime.isAfter(time)
-                ? viewOver(store, time)
-                : viewOver(store, HybridTime.MAX, time);
+        if (time.equals(HybridTime.MAX) || logTime.isAfter(time))
+            return viewOver(store, time).using(scanned.at(logTime));
+        return viewOver(store, HybridTime.MAX, time).using(scanned.at(time));
     }
 
     void advanceTo(HybridTime stamp) {
@@ -131,7 +132,7 @@ final class UnflushedVersions {
         for (Version each : versions) toClean.add(each.routingKey());
         for (Version each : versions) {
             cache.update(each.routingKey(), each.row());
-            scanned.written(each.storeKey());
+            scanned.written(each.storeKey(), each.stored());
         }
         versions.clear();
         bytes = 0;

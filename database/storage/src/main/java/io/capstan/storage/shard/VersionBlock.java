@@ -1,93 +1,130 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.kernel.port.KvStore;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// A copy of all versions in a range of the store, packed into one array. It never changes.
+/// The newest version or deletion of each row in a range of the store. It never changes: a write
+/// makes another block, which shares the `rows` and has a longer list of `changes`.
 ///
-/// Invariant: its range begins and ends between rows. Old versions are collected without notice, so
-/// a block may have some that the store has not; these must stay behind the versions that hide
-/// them.
-final class VersionBlock {
-    private static final int OVERHEAD_BYTES = 256;
+/// Invariant: both bounds are [StoreKeys#firstVersion]s, or those of the section.
+record VersionBlock(Bytes from, Bytes until, PackedVersions rows, PackedVersions changes) {
+    private static final int OVERHEAD_BYTES = 384;
 
-    final Bytes from;
-    final Bytes until;
+    /// Every write copies the changes. Beyond these limits they are packed with the rows.
+    private static final int MAX_CHANGES = 16;
 
-    /// What all keys begin with. The data has the rest of each key, and then its value.
-    private final Bytes prefix;
-
-    private final byte[] data;
-
-    /// Where each key and each value begins, and where the last ends.
-    private final int[] starts;
+    private static final int MAX_CHANGE_BYTES = 8 << 10;
 
     /// `entries`: each key, followed by its value.
-    VersionBlock(Bytes from, Bytes until, List<Bytes> entries) {
-        this.from = Bytes.wrap(from.toArray());
-        this.until = Bytes.wrap(until.toArray());
-        int common =
-                entries.isEmpty()
-                        ? 0
-                        : commonLength(entries.getFirst(), entries.get(entries.size() - 2));
-        prefix =
-                common == 0
-                        ? Bytes.EMPTY
-                        : Bytes.wrap(entries.getFirst().slice(0, common).toArray());
-        starts = new int[entries.size() + 1];
-        for (int i = 0; i < entries.size(); i++)
-            starts[i + 1] = starts[i] + entries.get(i).length() - (i % 2 == 0 ? common : 0);
-        data = new byte[starts[entries.size()]];
-        for (int i = 0; i < entries.size(); i += 2) {
-            entries.get(i).slice(common, entries.get(i).length()).copyTo(data, starts[i]);
-            entries.get(i + 1).copyTo(data, starts[i + 1]);
-        }
-    }
-
-    private static int commonLength(Bytes one, Bytes other) {
-        int most = Math.min(one.length(), other.length());
-        int length = 0;
-        while (length < most && one.at(length) == other.at(length)) length++;
-        return length;
+    static VersionBlock of(Bytes from, Bytes until, List<Bytes> entries) {
+        return new VersionBlock(
+                from.compact(), until.compact(), new PackedVersions(entries), PackedVersions.NONE);
     }
 
     long sizeBytes() {
-        return (long) OVERHEAD_BYTES
+        return rows.sizeBytes()
+                + changes.sizeBytes()
                 + from.length()
                 + until.length()
-                + data.length
-                + (long) Integer.BYTES * starts.length;
+                + OVERHEAD_BYTES;
     }
 
     boolean contains(Bytes key) {
         return from.compareTo(key) <= 0 && key.compareTo(until) < 0;
     }
 
-    /// The number of its versions before this key.
-    int countBefore(Bytes key) {
-        if (key.compareTo(from) <= 0) return 0;
-        int high = starts.length / 2;
-        if (key.compareTo(until) >= 0) return high;
-        int low = 0;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (key(middle).compareTo(key) < 0) low = middle + 1;
-            else high = middle;
+    VersionBlock with(Bytes key, Bytes value) {
+        var allChanges =
+                new VersionBlock(from, until, changes, new PackedVersions(List.of(key, value)));
+        var next = new VersionBlock(from, until, rows, new PackedVersions(allChanges.entries()));
+        return next.changes.count() > MAX_CHANGES || next.changes.sizeBytes() > MAX_CHANGE_BYTES
+                ? of(from, until, next.entries())
+                : next;
+    }
+
+    /// `next` begins where this ends.
+    VersionBlock followedBy(VersionBlock next) {
+        List<Bytes> both = entries();
+        both.addAll(next.entries());
+        return of(from, next.until, both);
+    }
+
+    private List<Bytes> entries() {
+        List<Bytes> entries = new ArrayList<>(2 * (rows.count() + changes.count()));
+        try (KvStore.Cursor all = scan(from, until)) {
+            while (all.next()) {
+                entries.add(all.key());
+                entries.add(all.value());
+            }
         }
-        return low;
+        return entries;
     }
 
-    Bytes key(int index) {
-        int start = starts[2 * index];
-        int length = starts[2 * index + 1] - start;
-        byte[] key = new byte[prefix.length() + length];
-        prefix.copyTo(key, 0);
-        System.arraycopy(data, start, key, prefix.length(), length);
-        return Bytes.wrap(key);
+    KvStore.Cursor scan(Bytes start, Bytes end) {
+        return new NewestCursor(
+                new Remainder(rows, start, end), new Remainder(changes, start, end));
     }
 
-    Bytes value(int index) {
-        int start = starts[2 * index + 1];
-        return Bytes.wrap(data, start, starts[2 * index + 2] - start);
+    private final class Remainder {
+        private final PackedVersions versions;
+        private final int endIndex;
+        private int index;
+
+        /// That of the version at `index`; null at the end.
+        private @Nullable Bytes key;
+
+        Remainder(PackedVersions versions, Bytes start, Bytes end) {
+            this.versions = versions;
+            index = (start.compareTo(from) <= 0 ? 0 : versions.countBefore(start)) - 1;
+            endIndex = end.compareTo(until) >= 0 ? versions.count() : versions.countBefore(end);
+            advance();
+        }
+
+        void advance() {
+            key = ++index < endIndex ? versions.key(index) : null;
+        }
+    }
+
+    private static final class NewestCursor implements KvStore.Cursor {
+        private final Remainder rows;
+        private final Remainder changes;
+        private Remainder taken;
+        private Bytes key = Bytes.EMPTY;
+
+        NewestCursor(Remainder rows, Remainder changes) {
+            this.rows = rows;
+            this.changes = changes;
+            taken = rows;
+        }
+
+        /// The key of a change comes before that of the version which it replaces, or equals it.
+        @Override
+        public boolean next() {
+            boolean isChange =
+                    changes.key != null
+                            && (rows.key == null || changes.key.compareTo(rows.key) <= 0);
+            taken = isChange ? changes : rows;
+            if (taken.key == null) return false;
+            key = taken.key;
+            taken.advance();
+            if (isChange && rows.key != null && StoreKeys.sameRow(rows.key, key)) rows.advance();
+            return true;
+        }
+
+        @Override
+        public Bytes key() {
+            return key;
+        }
+
+        @Override
+        public Bytes value() {
+            return taken.versions.value(taken.index - 1);
+        }
+
+        @Override
+        public void close() {}
     }
 }

@@ -101,10 +101,15 @@ class PartReaderTest {
                         Bytes.EMPTY,
                         true);
         var all = new RowsToRead.Page(KeyRange.ALL, Bytes.EMPTY, KEYS);
+        var page = new RowsToRead.Page(KeyRange.ALL, cut, 1 + random.below(9));
+        TransactionReader uncached =
+                ShardStore.open(store, shard.shard(), shard.replica(), new RowCache(0))
+                        .orElseThrow()
+                        .readerAt(time);
+        assertThat(shard.readerAt(time).scan(page, Bytes.EMPTY).rows())
+                .isEqualTo(uncached.scan(page, Bytes.EMPTY).rows());
         return new Granted(
-                shard.rows().partReader(part, time),
-                part,
-                shard.readerAt(time).scan(all, Bytes.EMPTY).rows());
+                shard.rows().partReader(part, time), part, uncached.scan(all, Bytes.EMPTY).rows());
     }
 
     private static void check(Granted granted, Partitioning partitioning) {

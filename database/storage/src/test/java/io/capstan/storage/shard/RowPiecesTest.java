@@ -90,7 +90,7 @@ class RowPiecesTest {
                 assertThat(storedPieces()).isZero();
             }
             Bytes element = Bytes.ofLong(random.below(20));
-            long timestamp = i - random.below(30);
+            int timestamp = i - random.below(30);
             Cell cell =
                     switch (random.below(40)) {
                         case 0 -> Cell.rowDeletion(timestamp);

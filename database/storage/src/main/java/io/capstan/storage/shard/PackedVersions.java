@@ -1,0 +1,78 @@
+package io.capstan.storage.shard;
+
+import io.capstan.core.Bytes;
+import java.util.List;
+
+/// Versions in the order of their keys, packed into one array. It never changes.
+final class PackedVersions {
+    static final PackedVersions NONE = new PackedVersions(List.of());
+
+    /// What all keys begin with. The data has the rest of each key, and then its value.
+    private final Bytes prefix;
+
+    private final byte[] data;
+
+    /// Where each key and each value begins, and where the last ends.
+    private final int[] starts;
+
+    /// `entries`: each key, followed by its value.
+    PackedVersions(List<Bytes> entries) {
+        int common =
+                entries.isEmpty()
+                        ? 0
+                        : commonLength(entries.getFirst(), entries.get(entries.size() - 2));
+        prefix =
+                common == 0
+                        ? Bytes.EMPTY
+                        : Bytes.wrap(entries.getFirst().slice(0, common).toArray());
+        starts = new int[entries.size() + 1];
+        for (int i = 0; i < entries.size(); i++)
+            starts[i + 1] = starts[i] + entries.get(i).length() - (i % 2 == 0 ? common : 0);
+        data = new byte[starts[entries.size()]];
+        for (int i = 0; i < entries.size(); i += 2) {
+            entries.get(i).slice(common, entries.get(i).length()).copyTo(data, starts[i]);
+            entries.get(i + 1).copyTo(data, starts[i + 1]);
+        }
+    }
+
+    private static int commonLength(Bytes one, Bytes other) {
+        int most = Math.min(one.length(), other.length());
+        int length = 0;
+        while (length < most && one.at(length) == other.at(length)) length++;
+        return length;
+    }
+
+    long sizeBytes() {
+        return (long) prefix.length() + data.length + (long) Integer.BYTES * starts.length;
+    }
+
+    int count() {
+        return starts.length / 2;
+    }
+
+    /// The number of its versions before this key.
+    int countBefore(Bytes key) {
+        int high = count();
+        int low = 0;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (key(middle).compareTo(key) < 0) low = middle + 1;
+            else high = middle;
+        }
+        return low;
+    }
+
+    Bytes key(int index) {
+        int start = starts[2 * index];
+        int length = starts[2 * index + 1] - start;
+        byte[] key = new byte[prefix.length() + length];
+        prefix.copyTo(key, 0);
+        System.arraycopy(data, start, key, prefix.length(), length);
+        return Bytes.wrap(key);
+    }
+
+    Bytes value(int index) {
+        int start = starts[2 * index + 1];
+        return Bytes.wrap(data, start, starts[2 * index + 2] - start);
+    }
+}
