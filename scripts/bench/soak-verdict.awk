@@ -10,7 +10,7 @@ $2 == "failovers" {
     seen[$3] = $4
 }
 $2 == "rate" {
-    minute = int(taken[$3]++ / 6)
+    minute = int((taken[$3]++) / 6)
     rates[minute] += $4 / 6
     if (faulty) disturbed[minute]
 }

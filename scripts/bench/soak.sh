@@ -49,7 +49,7 @@ sample() { # NODE
         du -sm "$work/n$1" 2>/dev/null | awk -v node="n$1" '{ print "space", node, $1 }'
         awk -v node="n$1" '/^VmRSS/ { print "resident", node, $2 / 1024 }' "/proc/${pid[$1]}/status"
         curl -s -m 5 "http://127.0.0.1:$(admin_port "${native[$1]}")/metrics" | awk -v node="n$1" '
-            /^jvm_memory_used_bytes.*Old Gen/ { print "heap", node, $NF / 1048576 }
+            /^jvm_memory_used_bytes.*(Old|Tenured) Gen/ { print "heap", node, $NF / 1048576 }
             /^capstan_replication_failovers_total/ { print "failovers", node, $NF }'
     } | sed "s/^/$EPOCHSECONDS /" >>"$samples"
 }
@@ -70,7 +70,7 @@ run_until() { # SECONDS NODE...
 }
 
 cache=$((rows * 12 / 1048576 + 1))MiB
-node_options="${CAPSTAN_JAVA_OPTS:-} -Xms2g -Xmx2g -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent"
+node_options="${CAPSTAN_JAVA_OPTS:-} -Xms2g -Xmx2g -XX:+ExplicitGCInvokesConcurrent"
 CAPSTAN_JAVA_OPTS=$node_options begin_cluster --set "storage.row_cache=$cache" --set "storage.block_cache=$cache" \
     --set etcd.auto_compaction_revisions=10000
 machine
