@@ -128,6 +128,10 @@ public enum Feature {
 
     /// Large rows of cells that are stored in pieces. An older program could not read them.
     ROW_PIECES(14),
+
+    /// The record that a shard has nothing to clean up. An older program would write without
+    /// deleting it.
+    CLEAN_MARKS(14),
     /// The rows with which a restore or recovery makes a gateway's numbers leap. An older replica
     /// would go on counting.
     HISTORY_EPOCHS(14),

@@ -62,7 +62,7 @@ public interface KvStore {
         void close();
     }
 
-    /// Thrown by a cursor of [#inMemory] that would have to wait for the disk.
+    /// Thrown by a read of [#inMemory] that would have to wait for the disk.
     final class NotInMemory extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -73,13 +73,18 @@ public interface KvStore {
 
     View latest();
 
-    /// Like [#latest], but its cursors may throw [NotInMemory]. After an ordinary read of the same
-    /// keys, on any thread, they are unlikely to. Empty if no read waits.
+    /// Like [#latest], but `get` and `next` may throw [NotInMemory]. After an ordinary read of the
+    /// same keys, on any thread, they are unlikely to. Empty if no read waits.
     default Optional<View> inMemory() {
         return Optional.empty();
     }
 
     Snapshot snapshot();
+
+    /// Like [#snapshot], for rows that are read only once: they push no others out of memory.
+    default Snapshot uncachedSnapshot() {
+        return snapshot();
+    }
 
     WriteResult write(KvBatch batch);
 

@@ -37,11 +37,11 @@ public final class ReaderJobs implements HostPart {
         this.readers = readers;
     }
 
-    boolean hasRoom() {
+    public boolean hasRoom() {
         return open.size() + addStarting.applyAsLong(0) < MAX_OPEN;
     }
 
-    void start(Readers.Job job, Consumer<Result> then) {
+    public void start(Readers.Job job, Consumer<Result> then) {
         stripes.checkHost();
         open.put(++lastTicket, then);
         readers.start(lastTicket, job);

@@ -170,10 +170,15 @@ final class OutboxExecutor {
                         body));
     }
 
-    private void complete(
-            ActorSlot<?> slot, ReplicaSlot<?> replica, long ticket, FetchResult answer) {
-        if (replica.runs() && replica.equals(events.replicaOf(slot)))
-            slot.offer(new ActorInput.FetchCompleted<>(ticket, answer));
+    /// Snapshots and repairs go on only when they get their answer.
+    private void completeInBackground(
+            ReplicaSlot<?> replica, ActorOutbox.Fetch fetch, FetchResult answer) {
+        overload.inBackground(() -> complete(replica, fetch, answer));
+    }
+
+    private void complete(ReplicaSlot<?> replica, ActorOutbox.Fetch fetch, FetchResult answer) {
+        if (replica.runs() && replica.equals(events.replicaOf(replica.actor)))
+            replica.actor.offer(new ActorInput.FetchCompleted<>(fetch.ticket(), answer));
     }
 
     /// Reads what the replica requested from its own log and state. Returns false if that is
@@ -201,23 +206,24 @@ final class OutboxExecutor {
                     }
                 }
             }
-            case FetchRequest.Chunk wanted -> answer = snapshots.chunk(replica, wanted);
+            case FetchRequest.Chunk wanted -> {
+                completeInBackground(replica, fetch, snapshots.chunk(replica, wanted));
+                return true;
+            }
             case FetchRequest.Rows _, FetchRequest.LiveRows _, FetchRequest.RowWeights _ -> {
                 replica.queueRowRead(fetch.ticket(), fetch.what());
                 return true;
             }
-            case FetchRequest.Mutations wanted ->
-                    answer = replica.store.rows().mutations(wanted.dots(), wanted.maxBytes());
+            case FetchRequest.Mutations wanted -> {
+                replica.readMutations(wanted, rows -> completeInBackground(replica, fetch, rows));
+                return true;
+            }
             case FetchRequest.Digest ignored ->
                     answer =
                             new FetchResult.Digest(
                                     replica.store.appliedIndex(), replica.store.digest());
         }
-        // Snapshots and repairs go on only when they get their answer.
-        if (fetch.what() instanceof FetchRequest.Chunk
-                || fetch.what() instanceof FetchRequest.Mutations)
-            overload.inBackground(() -> complete(slot, replica, fetch.ticket(), answer));
-        else slot.offer(new ActorInput.FetchCompleted<>(fetch.ticket(), answer));
+        slot.offer(new ActorInput.FetchCompleted<>(fetch.ticket(), answer));
         return true;
     }
 }

@@ -68,7 +68,7 @@ final class StorageWiring {
                         store,
                         log,
                         options.replication().snapshotChunkBytes());
-        versionGc = new VersionGc(store, catalog, this::activeVersion);
+        versionGc = new VersionGc(store, catalog, base.reads::start, this::activeVersion);
         file = new CatalogFile(ports.disk(), this::activeVersion);
         catalog.replaceAll(BootstrapRows.of(base.identity.initialCluster()), 0);
         file.load(catalog);

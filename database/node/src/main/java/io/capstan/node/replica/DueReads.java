@@ -44,7 +44,7 @@ public final class DueReads {
     /// On the replica's loop. Each loop may be reading, so none takes all that is left.
     public void answer(ReplicaSlot<?> slot) {
         long allowed = Math.min(leftBytes(), Math.ceilDiv(limitBytes, loops.count()));
-        long read = slot.answerDueReads(allowed, outcomes);
+        long read = slot.answerDueReads(allowed, outcomes, () -> postponed.add(slot));
         long _ = addBytes.applyAsLong(read);
         if (read >= allowed && slot.hasDueReads()) slot.stripe().onHost(() -> postponed.add(slot));
     }

@@ -42,6 +42,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +77,8 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     /// Rows that the replica reads once its state has reached a position.
-    private record PendingRowRead(long ticket, long notBefore, FetchRequest rows) {}
+    private record PendingRowRead(
+            long ticket, long notBefore, FetchRequest rows, boolean isFetched) {}
 
     public final ActorSlot<M> actor;
     public final WaitingRequests waiting = new WaitingRequests();
@@ -473,14 +476,15 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     public void queueRowRead(long ticket, FetchRequest rows) {
-        rowReads.add(new PendingRowRead(ticket, rows.notBefore(), rows));
+        rowReads.add(new PendingRowRead(ticket, rows.notBefore(), rows, false));
     }
 
     /// Answers the queries whose position is applied, until it has read `maxBytes`. Returns the
-    /// bytes that it has read.
-    long answerDueReads(long maxBytes, OutcomeReceiver outcomes) {
+    /// bytes that it has read. The host runs `dueAgain` when the rows of a read have come from the
+    /// disk.
+    long answerDueReads(long maxBytes, OutcomeReceiver outcomes, Runnable dueAgain) {
         long before = readBytes;
-        if (!rowReads.isEmpty()) answerRowReads(before + maxBytes);
+        if (!rowReads.isEmpty()) answerRowReads(before + maxBytes, dueAgain);
         try {
             participant().stateChanged();
         } catch (Invariant.Violation | MalformedDataException e) {
@@ -506,12 +510,13 @@ public final class ReplicaSlot<M extends Message> {
         });
     }
 
-    private void answerRowReads(long untilBytes) {
+    private void answerRowReads(long untilBytes, Runnable dueAgain) {
         long applied = store.appliedIndex();
         rowReads.removeIf(wanted -> {
             if (wanted.notBefore() > applied || readBytes >= untilBytes) return false;
             try {
-                FetchResult found = rows(wanted.rows());
+                FetchResult found = rows(wanted, dueAgain).orElse(null);
+                if (found == null) return true;
                 readBytes += DueReads.bytesOf(found);
                 actor.offer(new ActorInput.FetchCompleted<>(wanted.ticket(), found));
             } catch (MalformedDataException e) {
@@ -521,23 +526,51 @@ public final class ReplicaSlot<M extends Message> {
         });
     }
 
-    private FetchResult rows(FetchRequest wanted) {
-        return switch (wanted) {
-            case FetchRequest.Rows rows -> store.rows().versions(rows.query());
-            case FetchRequest.RowWeights rows -> store.rows().weights(rows.keys());
-            case FetchRequest.LiveRows rows -> store.rows().liveRows(rows);
-            default -> throw Invariant.violation("%s is no read of rows", wanted);
-        };
+    private Optional<FetchResult> rows(PendingRowRead read, Runnable dueAgain) {
+        if (read.isFetched) return Optional.of(store.rows().read(read.rows));
+        return coldRows()
+                .read(
+                        read.rows,
+                        () -> {
+                            if (!runs()) return;
+                            rowReads.add(
+                                    new PendingRowRead(
+                                            read.ticket, read.notBefore, read.rows, true));
+                            dueAgain.run();
+                        });
+    }
+
+    /// `then` gets the rows now, or when they have come from the disk.
+    public void readMutations(FetchRequest.Mutations wanted, Consumer<FetchResult> then) {
+        coldRows()
+                .read(
+                        wanted,
+                        () -> {
+                            if (runs()) then.accept(store.rows().read(wanted));
+                        })
+                .ifPresent(then);
     }
 
     void answerQuery(RequestId id, ReplicaEvidence evidence, OutcomeReceiver outcomes) {
+        // The answers of replicas that may lie must come from one state.
+        answerQuery(id, evidence, outcomes, !policy.has(Trait.BYZANTINE));
+    }
+
+    private void answerQuery(
+            RequestId id, ReplicaEvidence evidence, OutcomeReceiver outcomes, boolean mayFetch) {
         WaitingRequests.WaitingRequest entry = waiting.get(id);
         // The client may have abandoned the query and reused its number for a command.
         if (entry == null || !(entry.request.operation() instanceof Query query)) return;
         Outcome outcome;
         try {
             if (participant().takesQuery(entry.request, query, evidence)) return;
-            outcome = read(query);
+            outcome =
+                    mayFetch && query instanceof Query.Scan scan
+                            ? coldRows()
+                                    .read(scan, () -> answerQuery(id, evidence, outcomes, false))
+                                    .orElse(null)
+                            : read(query);
+            if (outcome == null) return;
         } catch (Invariant.Violation | MalformedDataException e) {
             failure = e;
             return;

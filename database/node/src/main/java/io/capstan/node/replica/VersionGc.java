@@ -8,8 +8,10 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
@@ -21,12 +23,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Removes old versions of rows, and tombstones, once they are older than the table's policy keeps
 /// them. Each changed shard is scanned in small steps, one retention period after the change. The
-/// shards take turns, one step in a turn of the node.
+/// shards take turns, and a reader thread walks for one of them at a time.
 ///
 /// Shards that do not change are not scanned. The expiry of a row that a scan has met counts as a
 /// change, and so does a [VersionHold] that has made a scan keep versions.
@@ -41,6 +45,9 @@ public final class VersionGc implements HostPart {
 
     /// The pause while a scan has lasted longer than the retention period: the writes outrun it.
     private static final long HURRIED_PAUSE_NANOS = 1_000_000L;
+
+    /// Such a scan also takes larger steps, because each needs two turns.
+    private static final int HURRIED_VERSIONS_PER_STEP = 4_096;
 
     /// The changed shards share this memory for the keys of their written rows.
     private static final int MAX_NOTE_BYTES = 32 << 20;
@@ -72,15 +79,25 @@ public final class VersionGc implements HostPart {
         }
     }
 
+    private record OpenStep(ReplicaSlot<?> slot, ShardRun run, ShardGc collector, long nextNanos) {}
+
     private final StoreWriter store;
+    private final BiConsumer<Readers.Job, Consumer<Result>> readers;
     private final Catalog catalog;
     private final ClusterVersion version;
     private final Map<ReplicaSlot<?>, ShardRun> runs = new LinkedHashMap<>();
     private final Map<ReplicaSlot<?>, HybridTime> nextExpiries = new LinkedHashMap<>();
     private Predicate<TableId> keepsDeletions = _ -> false;
     private long nextRunNanos = Long.MAX_VALUE;
+    private @Nullable OpenStep open;
+    private boolean isReading;
 
-    public VersionGc(StoreWriter store, Catalog catalog, ClusterVersion version) {
+    public VersionGc(
+            StoreWriter store,
+            Catalog catalog,
+            BiConsumer<Readers.Job, Consumer<Result>> readers,
+            ClusterVersion version) {
+        this.readers = readers;
         this.version = version;
         this.store = store;
         this.catalog = catalog;
@@ -134,15 +151,21 @@ public final class VersionGc implements HostPart {
         return age.compareTo(VersionHold.MIN_RETENTION) < 0 ? VersionHold.MIN_RETENTION : age;
     }
 
-    /// Runs one step of a due shard; the deletions go into the turn's batch.
+    /// Begins or ends a step of a due shard; the deletions go into the turn's batch.
     @Override
     public void run(CurrentTime now) {
-        if (now.monotonicNanos() >= nextRunNanos) advance(now.monotonicNanos(), now.hybrid());
+        if (now.monotonicNanos() >= nextTimerNanos()) advance(now.monotonicNanos(), now.hybrid());
     }
 
     private void advance(long nowNanos, HybridTime now) {
         if (store.isBlocked()) {
             nextRunNanos = nowNanos + PAUSE_NANOS;
+            return;
+        }
+        if (open != null) {
+            nextRunNanos = open.nextNanos;
+            endStep(open, nowNanos);
+            open = null;
             return;
         }
         nextRunNanos = Long.MAX_VALUE;
@@ -164,14 +187,24 @@ public final class VersionGc implements HostPart {
     /// Afterwards the shard is the last of those that are `due`.
     private void takeTurn(ReplicaSlot<?> slot, int due, long nowNanos, HybridTime now) {
         ShardRun run = Objects.requireNonNull(runs.remove(slot));
-        boolean isOver = step(slot, run, now);
-        if (isOver && run.wasHeldBack) run.lastChangeNanos = nowNanos;
-        if (isOver) rescheduleIfChanged(slot, run);
-        else runs.put(slot, run);
-        if (isOver && due == 1) return;
+        runs.put(slot, run);
         boolean isBehind = nowNanos - run.startNanos > retention(slot).toNanos();
         long pause = isBehind ? HURRIED_PAUSE_NANOS : Math.max(PAUSE_NANOS / due, NODE_PAUSE_NANOS);
-        nextRunNanos = Math.min(nextRunNanos, nowNanos + pause);
+        if (isHeldBack(slot)) {
+            run.wasHeldBack = true;
+            endRun(slot, run, nowNanos);
+            nextRunNanos = Math.min(nextRunNanos, nowNanos + pause);
+            return;
+        }
+        ShardGc collector = collectorOf(slot, run);
+        open = new OpenStep(slot, run, collector, nowNanos + pause);
+        isReading = true;
+        nextRunNanos = nowNanos;
+        readers.accept(
+                collector.beginStep(
+                        fixHorizon(slot, run, now),
+                        isBehind ? HURRIED_VERSIONS_PER_STEP : VERSIONS_PER_STEP),
+                _ -> isReading = false);
     }
 
     private boolean scheduleIfExpired(
@@ -187,19 +220,25 @@ public final class VersionGc implements HostPart {
     }
 
     /// Schedules another scan if the shard has changed after this one began.
-    private void rescheduleIfChanged(ReplicaSlot<?> slot, ShardRun over) {
+    private void endRun(ReplicaSlot<?> slot, ShardRun over, long nowNanos) {
+        runs.remove(slot);
+        if (over.wasHeldBack) over.lastChangeNanos = nowNanos;
         boolean more = over.lastChangeNanos + retention(slot).toNanos() > over.startNanos;
         if (more && slot.runs()) schedule(slot, over.lastChangeNanos, over.stableAtLastChange);
     }
 
-    /// Returns whether the scan is complete.
-    private boolean step(ReplicaSlot<?> slot, ShardRun run, HybridTime now) {
+    private ShardGc collectorOf(ReplicaSlot<?> slot, ShardRun run) {
         ShardGc collector = run.collector;
         if (collector == null || run.of != slot.store.rows()) {
             collector = slot.store.rows().garbageCollector(run.stableBefore, tableTtl(slot));
             run.collector = collector;
             run.of = slot.store.rows();
         }
+        return collector;
+    }
+
+    /// Earlier reads are refused from now on, and the store learns so before it gets the deletions.
+    private HybridTime fixHorizon(ReplicaSlot<?> slot, ShardRun run, HybridTime now) {
         HybridTime horizon = now.plusMillis(-retention(slot).toMillis());
         if (!slot.store.mergesConcurrentWrites()) {
             HybridTime held = oldestHeld(slot, now);
@@ -208,21 +247,33 @@ public final class VersionGc implements HostPart {
             slot.versionsRemovedUntil(horizon);
             slot.store.rows().recordGcHorizon(slot.versionsSince(), version, store.nextBatch());
         }
-        // The feed of a copy needs the deletions, however long the copy takes.
-        if (slot.store.mergesConcurrentWrites()
-                && catalog.copies().needDeletionsOf(slot.store.descriptor().table())) {
-            run.wasHeldBack = true;
-            return true;
+        return horizon;
+    }
+
+    /// The feed of a copy needs the deletions, however long the copy takes.
+    private boolean isHeldBack(ReplicaSlot<?> slot) {
+        TableId table = slot.store.descriptor().table();
+        return (slot.store.mergesConcurrentWrites() && catalog.copies().needDeletionsOf(table))
+                || keepsDeletions.test(table);
+    }
+
+    /// Discards what was found for other rows, or under other conditions than the present ones.
+    private void endStep(OpenStep step, long nowNanos) {
+        ReplicaSlot<?> slot = step.slot;
+        ShardGc collector = step.collector;
+        if (!slot.runs()
+                || !step.run.equals(runs.get(slot))
+                || step.run.of != slot.store.rows()
+                || isHeldBack(slot)) {
+            step.run.collector = null;
+            return;
         }
-        if (keepsDeletions.test(slot.store.descriptor().table())) {
-            run.wasHeldBack = true;
-            return true;
-        }
-        if (!collector.runStep(horizon, VERSIONS_PER_STEP, store.nextBatch())) return false;
+        if (!collector.endStep(store.nextBatch())) return;
+        slot.store.rows().markIfClean(version, store.nextBatch());
         store.compactAfterNextBatch(collector.takeEmptiedRanges());
         if (collector.nextExpiry().equals(HybridTime.MAX)) nextExpiries.remove(slot);
         else nextExpiries.put(slot, collector.nextExpiry());
-        return true;
+        endRun(slot, step.run, nowNanos);
     }
 
     /// The earliest time that a reader holds; [HybridTime#MAX] if there is none.
@@ -244,6 +295,6 @@ public final class VersionGc implements HostPart {
 
     @Override
     public long nextTimerNanos() {
-        return nextRunNanos;
+        return isReading ? Long.MAX_VALUE : nextRunNanos;
     }
 }

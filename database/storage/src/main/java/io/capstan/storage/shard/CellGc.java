@@ -11,8 +11,10 @@ import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,15 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// deletion goes only after that, so the head is done last. Other replicas cannot bring the rows
 /// back: they hold the deletion, and send no row without applying it.
 final class CellGc implements ShardGc {
-    private static final Bytes ZERO = Bytes.wrap(new byte[1]);
-
-    private final KvStore store;
+    private final MergedRowWalk walk;
     private final MergedRows rows;
-    private final Bytes section;
     private final VectorClock heldByAll;
     private final EmptiedRanges emptied = new EmptiedRanges();
     private HybridTime nextExpiry = HybridTime.MAX;
-    private Bytes from;
+    private HybridTime stepHorizon = HybridTime.ZERO;
 
     /// The head whose deletions are being applied; null if the partition has none.
     private @Nullable VersionedRow head;
@@ -40,16 +39,12 @@ final class CellGc implements ShardGc {
     private boolean hasSkippedRow;
 
     /// Heads whose deletions were applied in the last step. They wait until the store has that.
-    private final List<VersionedRow> appliedHeads = new ArrayList<>();
+    private final Map<Bytes, VersionedRow> appliedHeads = new LinkedHashMap<>();
 
-    private boolean hasSeenAll;
-
-    CellGc(KvStore store, MergedRows rows, Bytes section, VectorClock everywhere) {
-        this.store = store;
+    CellGc(KvStore store, MergedRows rows, VectorClock everywhere) {
         this.rows = rows;
-        this.section = section;
         heldByAll = everywhere;
-        from = section;
+        walk = new MergedRowWalk(store, rows);
     }
 
     @Override
@@ -63,34 +58,37 @@ final class CellGc implements ShardGc {
     }
 
     @Override
-    public boolean runStep(HybridTime horizon, int limit, KvBatch batch) {
+    public StoreJob<?> beginStep(HybridTime horizon, int limit) {
         rows.purgesWritten();
-        for (VersionedRow applied : appliedHeads) purgeHead(applied, horizon, batch);
+        stepHorizon = horizon;
+        return walk.beginStep(limit, List.copyOf(appliedHeads.keySet()));
+    }
+
+    @Override
+    public boolean endStep(KvBatch batch) {
+        MergedRowWalk.Step step = walk.endStep();
+        for (MergedRowWalk.Found each : step.named())
+            purgeHead(storeWhole(each, batch), stepHorizon, batch);
         appliedHeads.clear();
-        if (!hasSeenAll) walk(horizon, limit, batch);
-        if (!hasSeenAll || !appliedHeads.isEmpty()) return false;
-        hasSeenAll = false;
-        from = section;
+        for (MergedRowWalk.Found each : step.walked()) {
+            emptied.kept(each.passed());
+            visit(storeWhole(each, batch), stepHorizon, batch);
+        }
+        if (step.isLast()) endPartition();
+        if (!step.isLast() || !appliedHeads.isEmpty()) return false;
+        emptied.endRange();
+        walk.endPass();
         return true;
     }
 
-    private void walk(HybridTime horizon, int limit, KvBatch batch) {
-        try (KvStore.Cursor cursor = store.latest().scan(from, section.prefixEnd())) {
-            for (int looked = 0; looked < limit; looked++) {
-                if (!cursor.next()) {
-                    endPartition();
-                    emptied.endRange();
-                    hasSeenAll = true;
-                    return;
-                }
-                from = cursor.key().concat(ZERO);
-                Bytes key = cursor.key().slice(section.length(), cursor.key().length());
-                VersionedRow row = rows.pieces.whole(key, cursor.value());
-                if (RowPieces.Summary.isIn(cursor.value()) && !rows.hasChanged(key))
-                    rows.purge(row, row.versions(), batch);
-                visit(row, horizon, batch);
-            }
+    private VersionedRow storeWhole(MergedRowWalk.Found found, KvBatch batch) {
+        if (rows.hasChanged(found.routingKey())) {
+            rows.toClean.add(found.routingKey());
+        } else if (RowPieces.Summary.isIn(found.stored())) {
+            rows.pieces.delete(found.routingKey(), found.stored(), batch);
+            rows.purge(found.row(), found.row().versions(), batch);
         }
+        return found.row();
     }
 
     private void visit(VersionedRow row, HybridTime horizon, KvBatch batch) {
@@ -102,13 +100,13 @@ final class CellGc implements ShardGc {
         if (rows.hasChanged(row.key())) hasSkippedRow = head != null;
         else if (row.equals(head)) emptied.kept(1);
         else if (purge(row, deletions.applyTo(row), horizon, batch)) emptied.kept(1);
-        else emptied.removed(section.concat(row.key()), 1);
+        else emptied.removed(rows.storeKey(row.key()), 1);
     }
 
     /// Of the head as it is now, only versions may go that were applied to all rows.
-    private void purgeHead(VersionedRow applied, HybridTime horizon, KvBatch batch) {
-        VersionedRow now = rows.row(applied.key()).orElse(null);
-        if (now == null || rows.hasChanged(now.key())) return;
+    private void purgeHead(VersionedRow now, HybridTime horizon, KvBatch batch) {
+        VersionedRow applied = appliedHeads.get(now.key());
+        if (applied == null || rows.hasChanged(now.key())) return;
         List<RowVersion> kept = new ArrayList<>(now.versions());
         Set<RowVersion> swept = new LinkedHashSet<>(applied.versions());
         kept.removeIf(version -> isRemovable(version, horizon) && swept.contains(version));
@@ -116,7 +114,8 @@ final class CellGc implements ShardGc {
     }
 
     private void endPartition() {
-        if (head != null && !hasSkippedRow) appliedHeads.add(head);
+        if (head != null && !hasSkippedRow) appliedHeads.put(head.key(), head);
+        else if (head != null) rows.toClean.add(head.key());
         head = null;
         deletions = CellRows.RangeDeletions.NONE;
         hasSkippedRow = false;
@@ -136,6 +135,8 @@ final class CellGc implements ShardGc {
             if (version.expiry().isAfter(version.coordinatorTime()))
                 nextExpiry = HybridTime.min(nextExpiry, version.expiry());
         if (!kept.equals(stored.versions())) rows.purge(stored, kept, batch);
+        if (!kept.isEmpty() && !rows.isClean(new VersionedRow(stored.key(), kept)))
+            rows.toClean.add(stored.key());
     }
 
     private boolean isRemovable(RowVersion version, HybridTime horizon) {

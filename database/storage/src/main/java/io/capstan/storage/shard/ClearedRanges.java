@@ -95,14 +95,15 @@ final class ClearedRanges {
         removedKeys.add(range.key());
     }
 
-    /// Forgets the removed ranges that the store no longer has.
-    void removalsWritten() {
-        if (removedKeys.isEmpty()) return;
+    /// Forgets the removed ranges that the store no longer has. False if none was removed.
+    boolean removalsWritten() {
+        if (removedKeys.isEmpty()) return false;
         show(
                 all().filter(range ->
                         !removedKeys.contains(range.key())
                                 || records.stored(range.key()).isPresent()));
         removedKeys.clear();
+        return true;
     }
 
     /// For a split or merge: replaces the records in a section by the ranges' parts within these

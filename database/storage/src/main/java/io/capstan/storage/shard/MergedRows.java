@@ -19,6 +19,7 @@ import io.capstan.core.wire.DotSetCodec;
 import io.capstan.core.wire.VersionedRowCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.cell.RowWeight;
 import io.capstan.kernel.log.FetchResult;
@@ -71,6 +72,8 @@ final class MergedRows {
     private final Map<Bytes, Optional<VersionedRow>> purged = new LinkedHashMap<>();
 
     final RowPieces pieces;
+    final RowsToClean toClean;
+    private RecentWrites recentWrites = RecentWrites.closed();
     private final DotSet held;
     private final MergedHistory history;
     private boolean heldChanged;
@@ -79,7 +82,12 @@ final class MergedRows {
 
     /// `space`: that of its sections in the store; `cache`: the cache of its rows.
     MergedRows(
-            KvStore store, Bytes space, Partitioning partitioning, RowCache.CachePartition cache) {
+            KvStore store,
+            Bytes space,
+            Partitioning partitioning,
+            RowCache.CachePartition cache,
+            RowsToClean toClean) {
+        this.toClean = toClean;
         this.store = store;
         section = StoreKeys.section(space, StoreKeys.MERGED);
         mutations = StoreKeys.section(space, StoreKeys.MUTATIONS);
@@ -140,6 +148,7 @@ final class MergedRows {
                 && stored.isPresent()
                 && pieces.add(routingKey, stored.get(), row)) {
             changedBytes += stored.get().length() + row.weight();
+            toClean.add(routingKey);
             return;
         }
         Optional<VersionedRow> known =
@@ -152,6 +161,7 @@ final class MergedRows {
                 && stored.filter(RowPieces.Summary::isIn).isEmpty()) return;
         stored.ifPresent(bytes -> pieces.joined(routingKey, bytes));
         changed.put(routingKey, next);
+        if (!isClean(next)) toClean.add(routingKey);
         changedBytes += next.weight();
         if (LiveRowScan.isLive(next, HybridTime.ZERO)) deletedRanges.rowWritten(routingKey);
         else deleted.put(routingKey, next);
@@ -237,9 +247,7 @@ final class MergedRows {
     void purge(VersionedRow row, List<RowVersion> kept, KvBatch batch) {
         Optional<VersionedRow> rest =
                 kept.isEmpty() ? Optional.empty() : Optional.of(new VersionedRow(row.key(), kept));
-        store.latest()
-                .get(section.concat(row.key()))
-                .ifPresent(stored -> pieces.delete(row.key(), stored, batch));
+
         if (rest.isEmpty()) batch.delete(section.concat(row.key()));
         else batch.put(section.concat(row.key()), encoded(rest.get()));
         if (kept.size() < row.versions().size()) history.removed(row);
@@ -250,6 +258,30 @@ final class MergedRows {
     /// The store has the batch of the last [#purge].
     void purgesWritten() {
         purged.clear();
+    }
+
+    /// Whether garbage collection has nothing to do for the row, now or later.
+    boolean isClean(VersionedRow row) {
+        if (conflictRule != ConflictRule.CELLS) return isPermanent(row);
+        for (RowVersion version : row.versions()) if (!version.isLive(HybridTime.MAX)) return false;
+        return !deletesRanges(row);
+    }
+
+    boolean deletesRanges(VersionedRow row) {
+        return conflictRule == ConflictRule.CELLS
+                && CellKeys.isHead(row.key())
+                && !CellRows.RangeDeletions.of(row).isEmpty();
+    }
+
+    Bytes storeKey(Bytes routingKey) {
+        return section.concat(routingKey);
+    }
+
+    /// Collects the rows of the batches from now on.
+    RecentWrites noteWrites() {
+        recentWrites.close();
+        recentWrites = new RecentWrites();
+        return recentWrites;
     }
 
     /// A row in its stored form, for the cache.
@@ -418,7 +450,11 @@ final class MergedRows {
     void clear() {
         permanent.forEach(cache::update);
         permanent.clear();
-        pieces.written(cache::remove);
+        for (Bytes routingKey : pieces.takeWritten()) {
+            cache.remove(routingKey);
+            recentWrites.add(routingKey);
+        }
+        changed.keySet().forEach(recentWrites::add);
         changed.clear();
         changedBytes = 0;
         purgesWritten();

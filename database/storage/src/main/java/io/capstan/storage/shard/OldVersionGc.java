@@ -7,6 +7,7 @@ import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// replica that lags may still have to apply entries for which the row is live.
 ///
 /// A pass visits only the [RowsToClean]. After a complete pass the next one starts.
+///
+/// A step walks a snapshot on a reader thread. What it finds stays garbage, because all versions
+/// that a row gets afterwards are newer.
 final class OldVersionGc implements ShardGc {
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
@@ -27,7 +31,15 @@ final class OldVersionGc implements ShardGc {
 
     private static final int MAX_RANGES_PER_STEP = 8;
 
+    /// What a step has found. The first two lists have store keys, the last has routing keys.
+    private record Findings(List<Bytes> garbage, List<Bytes> deletions, List<Bytes> unfinished) {
+        Findings() {
+            this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        }
+    }
+
     private final KvStore store;
+    private final ScanCache.Partition scanned;
     private final RowsToClean toClean;
     private final ClearedRanges cleared;
     private final VersionSpan span;
@@ -40,6 +52,9 @@ final class OldVersionGc implements ShardGc {
     /// The rewritten ranges whose hidden versions this pass removes.
     private final List<ClearedRange> swept = new ArrayList<>();
 
+    private @Nullable StoreJob<Boolean> step;
+    private HybridTime horizon = HybridTime.ZERO;
+    private Findings found = new Findings();
     private int rowsOutside;
     private int keptOfRow;
     private Bytes from;
@@ -55,6 +70,7 @@ final class OldVersionGc implements ShardGc {
             VersionSpan span,
             RowsToClean toClean,
             ClearedRanges cleared,
+            ScanCache.Partition scanned,
             HybridTime logTime,
             Supplier<HybridTime> latestHorizon) {
         this.latestHorizon = latestHorizon;
@@ -63,6 +79,7 @@ final class OldVersionGc implements ShardGc {
         this.span = span;
         this.toClean = toClean;
         this.cleared = cleared;
+        this.scanned = scanned;
         from = span.from();
     }
 
@@ -77,25 +94,45 @@ final class OldVersionGc implements ShardGc {
     }
 
     @Override
-    public boolean runStep(HybridTime wanted, int limit, KvBatch batch) {
-        HybridTime horizon = HybridTime.min(wanted, latestHorizon.get());
-        cleared.removalsWritten();
-        if (pass == null) pass = beginPass(horizon);
+    public StoreJob<?> beginStep(HybridTime wanted, int limit) {
+        horizon = HybridTime.min(wanted, latestHorizon.get());
+        if (cleared.removalsWritten()) scanned.clear();
+        if (pass == null) pass = beginPass();
         swept.removeIf(range -> range.time().isAfter(horizon));
         // The step may jump over the rest of the row, which its tombstone must then go on hiding.
         if (swept.isEmpty()
                 && !deletion.isEmpty()
                 && cleared.contain(StoreKeys.routingKey(deletion))) deletion = Bytes.EMPTY;
-        KvStore.View versions = cleared.over(store.latest(), swept.isEmpty());
+        KvStore.Snapshot snapshot = store.uncachedSnapshot();
+        KvStore.View versions = cleared.over(snapshot, swept.isEmpty());
+        RowRanges rows = pass;
+        step = StoreJob.on(snapshot, _ -> walk(versions, rows, limit));
+        return step;
+    }
+
+    @Override
+    public boolean endStep(KvBatch batch) {
+        boolean hasSeenAll = Objects.requireNonNull(step).result();
+        if (hasSeenAll) finishRow();
+        found.garbage.forEach(batch::delete);
+        found.deletions.forEach(batch::delete);
+        found.deletions.forEach(scanned::collected);
+        found.unfinished.forEach(toClean::add);
+        found = new Findings();
+        return hasSeenAll && endPass(batch);
+    }
+
+    /// Uses nothing of the shard. Returns whether it has reached the end.
+    private boolean walk(KvStore.View versions, RowRanges wanted, int limit) {
         for (int left = limit; left > 0; left -= SEEK_COST) {
             try (KvStore.Cursor cursor = span.scan(versions, from)) {
                 for (; left > 0; left--) {
-                    if (!cursor.next()) return endPass(horizon, batch);
+                    if (!cursor.next()) return true;
                     if (row.isEmpty() || !StoreKeys.sameRow(cursor.key(), row)) {
-                        finishRow(batch);
-                        if (skipsFrom(cursor.key(), pass)) break;
+                        finishRow();
+                        if (skipsFrom(cursor.key(), wanted)) break;
                     }
-                    visit(cursor, horizon, batch);
+                    visit(cursor);
                 }
             }
         }
@@ -115,7 +152,7 @@ final class OldVersionGc implements ShardGc {
         return true;
     }
 
-    private RowRanges beginPass(HybridTime horizon) {
+    private RowRanges beginPass() {
         cleared.all()
                 .filter(range -> range.isRewritten() && !range.time().isAfter(horizon))
                 .forEach(swept::add);
@@ -125,8 +162,7 @@ final class OldVersionGc implements ShardGc {
 
     /// After it has removed ranges, the pass takes one more step, in which the store has that
     /// batch.
-    private boolean endPass(HybridTime horizon, KvBatch batch) {
-        finishRow(batch);
+    private boolean endPass(KvBatch batch) {
         emptied.endRange();
         row = Bytes.EMPTY;
         List<ClearedRange> over =
@@ -148,27 +184,27 @@ final class OldVersionGc implements ShardGc {
         return true;
     }
 
-    private void visit(KvStore.Cursor cursor, HybridTime horizon, KvBatch batch) {
+    private void visit(KvStore.Cursor cursor) {
         Bytes key = cursor.key();
         row = key;
         Bytes value = cursor.value();
         // A new hold may lower the horizon in the middle of a row whose deletion is about to go.
         boolean isOld = newerVersionKept || !StoreKeys.stamp(key).isAfter(horizon);
         long bytes = (long) key.length() + value.length();
-        if (isOld && (newerVersionKept || isGone(value, horizon))) {
-            if (newerVersionKept) batch.delete(key);
+        if (isOld && (newerVersionKept || isGone(value))) {
+            if (newerVersionKept) found.garbage.add(key);
             else deletion = key;
             emptied.removed(key, bytes);
         } else {
             noteExpiry(value);
             boolean isLasting = PointInTimeView.valueAt(value, Long.MAX_VALUE) != null;
-            if (++keptOfRow == 2 || !isLasting) toClean.add(StoreKeys.routingKey(key));
+            if (++keptOfRow == 2 || !isLasting) found.unfinished.add(StoreKeys.routingKey(key));
             emptied.kept(bytes);
         }
         newerVersionKept |= isOld;
     }
 
-    private boolean isGone(Bytes stored, HybridTime horizon) {
+    private boolean isGone(Bytes stored) {
         HybridTime expiry = PointInTimeView.expiry(stored);
         return expiry.equals(HybridTime.ZERO)
                 ? PointInTimeView.isDeleted(stored)
@@ -180,10 +216,10 @@ final class OldVersionGc implements ShardGc {
         if (!expiry.equals(HybridTime.ZERO)) nextExpiry = HybridTime.min(nextExpiry, expiry);
     }
 
-    private void finishRow(KvBatch batch) {
+    private void finishRow() {
         newerVersionKept = false;
         keptOfRow = 0;
-        if (!deletion.isEmpty()) batch.delete(deletion);
+        if (!deletion.isEmpty()) found.deletions.add(deletion);
         deletion = Bytes.EMPTY;
     }
 }

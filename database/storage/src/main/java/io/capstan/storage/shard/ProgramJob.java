@@ -17,6 +17,7 @@ public final class ProgramJob implements Readers.Job {
     private final KvStore.Snapshot snapshot;
     private final Supplier<ProgramRun> work;
     private @Nullable ProgramRun run;
+    private boolean waitsForDisk;
 
     ProgramJob(KvStore.Snapshot snapshot, Supplier<ProgramRun> work) {
         this.snapshot = snapshot;
@@ -26,6 +27,15 @@ public final class ProgramJob implements Readers.Job {
     @Override
     public int maxExamined() {
         return Query.MAX_ROWS;
+    }
+
+    public void expectDisk() {
+        waitsForDisk = true;
+    }
+
+    @Override
+    public boolean waitsForDisk() {
+        return waitsForDisk;
     }
 
     /// A broken store fails again on the loop, which knows what to do.

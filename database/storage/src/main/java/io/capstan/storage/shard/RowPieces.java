@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /// Stores small writes to a large row of cells beside it, so that they need not read it.
 ///
@@ -164,11 +163,12 @@ final class RowPieces {
         });
     }
 
-    /// The store has the batch. Reports the rows that have got pieces.
-    void written(Consumer<Bytes> changed) {
-        unwritten.keySet().forEach(changed);
+    /// The store has the batch. Returns the rows that have got pieces.
+    List<Bytes> takeWritten() {
+        List<Bytes> written = unwritten.isEmpty() ? List.of() : List.copyOf(unwritten.keySet());
         unwritten.clear();
         replaced.clear();
+        return written;
     }
 
     private Bytes keyOf(Bytes routingKey, int number) {

@@ -7,11 +7,11 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The rows that the next pass of [OldVersionGc] must visit. It lives in memory, so a state that
-/// was just opened begins with all rows.
+/// The rows that the next pass of a [ShardGc] must visit. It lives in memory, so a state that was
+/// just opened begins with all rows, unless it has a [CleanMark].
 ///
 /// Invariant: a row that is left out has at most one version, which is no deletion and never
-/// expires.
+/// expires. In a leaderless table it [is clean][MergedRows#isClean].
 final class RowsToClean {
     /// All keys that begin with the same so many bytes count as one.
     private static final int MAX_KEY_BYTES = 64;
@@ -83,6 +83,10 @@ final class RowsToClean {
         inPass = withinLimit(inPass.union(noted));
         noted = RowRanges.NONE;
         return inPass;
+    }
+
+    boolean isEmpty() {
+        return unsorted.isEmpty() && noted.count() == 0 && inPass.count() == 0;
     }
 
     void endPass() {

@@ -36,13 +36,15 @@ public final class ShardRows {
     /// The most mutations looked up for one answer; the caller requests the rest again.
     private static final int MAX_MUTATIONS = 1024;
 
-    private final KvStore store;
+    private final SwitchedStore store;
+    private final ColdReads coldReads;
     private final VersionSpan span;
     private final Partitioning partitioning;
     private final UnflushedVersions changes;
     private final ClearedRanges cleared;
     private final MergedRows merged;
     private final ShardChanges feeds;
+    private final CleanMark cleanMark;
     private StateLayout layout;
     private List<StagedVersions.Commit> stagedCommits = List.of();
     private boolean mergesConcurrentWrites;
@@ -53,8 +55,9 @@ public final class ShardRows {
     /// The stamp of the last entry whose changes are in the store.
     private HybridTime writtenStamp = HybridTime.ZERO;
 
-    ShardRows(KvStore store, StateLayout layout, ShardDescriptor descriptor, RowCache cache) {
-        this.store = store;
+    ShardRows(KvStore ofNode, StateLayout layout, ShardDescriptor descriptor, RowCache cache) {
+        store = new SwitchedStore(ofNode);
+        coldReads = new ColdReads(this, store, descriptor);
         this.layout = layout;
         partitioning = descriptor.partitioning();
         span = new VersionSpan(layout.versions(), descriptor.range());
@@ -67,7 +70,14 @@ public final class ShardRows {
                                 span,
                                 partitioning,
                                 time -> changes.viewOver(latest(), time)));
-        merged = new MergedRows(store, layout.ownSpace(), partitioning, cache.newPartition());
+        merged =
+                new MergedRows(
+                        store,
+                        layout.ownSpace(),
+                        partitioning,
+                        cache.newPartition(),
+                        changes.toClean);
+        cleanMark = new CleanMark(store.latest(), layout, descriptor.range(), changes.toClean);
     }
 
     private Bytes section(byte kind) {
@@ -94,6 +104,14 @@ public final class ShardRows {
         for (StagedVersions.Commit commit : stagedCommits)
             all = new StagedVersions(view, all, commit);
         return all;
+    }
+
+    public ColdReads coldReads() {
+        return coldReads;
+    }
+
+    boolean hasStagedCommits() {
+        return !stagedCommits.isEmpty();
     }
 
     void showStagedRows(List<StagedVersions.Commit> commits) {
@@ -311,11 +329,26 @@ public final class ShardRows {
     /// The same for a table with a `ttl`.
     public ShardGc garbageCollector(VectorClock everywhere, Duration tableTtl) {
         if (merged.conflictRule() == ConflictRule.CELLS)
-            return new CellGc(store, merged, section(StoreKeys.MERGED), everywhere);
+            return new CellGc(store, merged, everywhere);
         return mergesConcurrentWrites
-                ? new TombstoneGc(store, merged, section(StoreKeys.MERGED), everywhere, tableTtl)
+                ? new TombstoneGc(store, merged, everywhere, tableTtl)
                 : new OldVersionGc(
-                        store, span, changes.toClean, cleared, writtenStamp, this::latestRemovable);
+                        store,
+                        span,
+                        changes.toClean,
+                        cleared,
+                        changes.scanned(),
+                        writtenStamp,
+                        this::latestRemovable);
+    }
+
+    /// Call it for the last batch of a pass.
+    public void markIfClean(ClusterVersion version, KvBatch batch) {
+        if (version.allows(Feature.CLEAN_MARKS) && isClean()) cleanMark.put(batch);
+    }
+
+    private boolean isClean() {
+        return changes.isEmpty() && changes.toClean.isEmpty();
     }
 
     /// A time from which on the state has all versions; empty if none was recorded.
@@ -345,6 +378,7 @@ public final class ShardRows {
 
     void addTo(KvBatch batch, ClusterVersion version) {
         merged.pieces.useVersion(version);
+        if (!isClean()) cleanMark.delete(batch);
         changes.addTo(batch);
         cleared.drainTo(batch);
         merged.addTo(batch);
@@ -376,6 +410,17 @@ public final class ShardRows {
     public FetchResult.RowWeights weights(List<Bytes> keys) {
         return new FetchResult.RowWeights(
                 keys.stream().map(partitioning::routingKey).map(merged::weight).toList());
+    }
+
+    public FetchResult read(FetchRequest wanted) {
+        return switch (wanted) {
+            case FetchRequest.Rows rows -> versions(rows.query());
+            case FetchRequest.RowWeights rows -> weights(rows.keys());
+            case FetchRequest.LiveRows rows -> liveRows(rows);
+            case FetchRequest.Mutations rows -> mutations(rows.dots(), rows.maxBytes());
+            case FetchRequest.Entries _, FetchRequest.Chunk _, FetchRequest.Digest _ ->
+                    throw Invariant.violation("%s is no read of rows", wanted);
+        };
     }
 
     /// Reads rows with all their versions.

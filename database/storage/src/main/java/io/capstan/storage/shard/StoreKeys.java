@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 /// | `e` | n | | in memory tables: the fence of the state's [io.capstan.kernel.log.EmptyState] |
 /// | `f` | n | | the epoch in which the shard was frozen for a merge |
 /// | `l` | n | | where `v`, `t` and `g` lie after a split or merge ([StateLayout]) |
+/// | `l` | n | `c` | the [CleanMark] |
 /// | `r` | n | client | dedup record |
 /// | `v` | n | routing key, escaped; inverted time | a version of a row |
 /// | `k` | n | | a time from which on no version has been removed |

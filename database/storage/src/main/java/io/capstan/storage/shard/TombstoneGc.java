@@ -24,35 +24,21 @@ import java.util.TreeMap;
 /// Cassandra's `gc_grace_seconds` uses only the time, so deleted rows can reappear if a repair was
 /// missed. ScyllaDB's `tombstone_gc=repair` corresponds to the first condition.
 final class TombstoneGc implements ShardGc {
-    private static final Bytes ZERO = Bytes.wrap(new byte[1]);
-
-    private final KvStore store;
+    private final MergedRowWalk walk;
     private final MergedRows rows;
-    private final Bytes section;
     private final VectorClock heldByAll;
     private final Duration tableTtl;
     private final EmptiedRanges emptied = new EmptiedRanges();
     private HybridTime nextExpiry = HybridTime.MAX;
-    private Bytes from;
+    private HybridTime stepHorizon = HybridTime.ZERO;
     private final Map<Bytes, Boolean> uncheckedInStep = new TreeMap<>();
 
     /// `everywhere`: the mutations that every replica has held for at least `version_age`.
-    TombstoneGc(KvStore store, MergedRows rows, Bytes section, VectorClock everywhere) {
-        this(store, rows, section, everywhere, Duration.ZERO);
-    }
-
-    TombstoneGc(
-            KvStore store,
-            MergedRows rows,
-            Bytes section,
-            VectorClock everywhere,
-            Duration tableTtl) {
+    TombstoneGc(KvStore store, MergedRows rows, VectorClock everywhere, Duration tableTtl) {
         this.tableTtl = tableTtl;
-        this.store = store;
         this.rows = rows;
-        this.section = section;
-        this.heldByAll = everywhere;
-        from = section;
+        heldByAll = everywhere;
+        walk = new MergedRowWalk(store, rows);
     }
 
     @Override
@@ -66,31 +52,36 @@ final class TombstoneGc implements ShardGc {
     }
 
     @Override
-    public boolean runStep(HybridTime horizon, int limit, KvBatch batch) {
+    public StoreJob<?> beginStep(HybridTime horizon, int limit) {
+        stepHorizon = horizon;
+        return walk.beginStep(limit, List.of());
+    }
+
+    @Override
+    public boolean endStep(KvBatch batch) {
         uncheckedInStep.clear();
-        try (KvStore.Cursor cursor = store.latest().scan(from, section.prefixEnd())) {
-            for (int looked = 0; looked < limit; looked++) {
-                if (!cursor.next()) {
-                    emptied.endRange();
-                    from = section;
-                    return true;
-                }
-                from = cursor.key().concat(ZERO);
-                Bytes routingKey = cursor.key().slice(section.length(), cursor.key().length());
-                if (rows.hasChanged(routingKey)) continue;
-                VersionedRow row = MergedRows.decoded(cursor.value());
-                if (isRemovable(row, horizon)) {
-                    batch.delete(cursor.key());
-                    rows.history().removed(row);
-                } else {
-                    noteExpiry(row);
-                }
-                // Rows count equally: the size of the value that a deletion replaced is unknown.
-                if (LiveRowScan.isLive(row, horizon)) emptied.kept(1);
-                else emptied.removed(cursor.key(), 1);
-            }
+        MergedRowWalk.Step step = walk.endStep();
+        for (MergedRowWalk.Found each : step.walked()) visit(each, batch);
+        if (!step.isLast()) return false;
+        emptied.endRange();
+        walk.endPass();
+        return true;
+    }
+
+    private void visit(MergedRowWalk.Found found, KvBatch batch) {
+        VersionedRow row = found.row();
+        Bytes key = rows.storeKey(found.routingKey());
+        if (!rows.hasChanged(found.routingKey()) && isRemovable(row, stepHorizon)) {
+            batch.delete(key);
+            rows.history().removed(row);
+        } else {
+            noteExpiry(row);
+            rows.toClean.add(found.routingKey());
         }
-        return false;
+        // Rows count equally: the size of the value that a deletion replaced is unknown.
+        emptied.kept(found.passed());
+        if (LiveRowScan.isLive(row, stepHorizon)) emptied.kept(1);
+        else emptied.removed(key, 1);
     }
 
     /// A row can go when the last of its values has expired.

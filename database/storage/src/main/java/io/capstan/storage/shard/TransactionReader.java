@@ -21,7 +21,7 @@ public final class TransactionReader {
     public record ScannedPage(List<Row> rows, PageRead read) {}
 
     /// Fewer keys are read one by one, through the cache.
-    private static final int MIN_WALKED_KEYS = 128;
+    static final int MIN_WALKED_KEYS = 128;
 
     private final PointInTimeView view;
     private final Partitioning partitioning;
@@ -41,6 +41,13 @@ public final class TransactionReader {
 
     public Optional<Row> get(Bytes key) {
         return view.get(key);
+    }
+
+    /// Whether it reads these rows with a cursor, and so without the row cache.
+    public static boolean walksOver(RowsToRead target) {
+        return target instanceof RowsToRead.Page
+                || (target instanceof RowsToRead.Keys(List<Bytes> keys)
+                        && keys.size() >= MIN_WALKED_KEYS);
     }
 
     /// For about so many keys.

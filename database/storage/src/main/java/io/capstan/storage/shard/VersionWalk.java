@@ -35,7 +35,12 @@ final class VersionWalk implements AutoCloseable {
         this.asOf = asOf.value();
         this.backward = backward;
         cursor = open(span.from(), span.until());
-        advance();
+        try {
+            advance();
+        } catch (RuntimeException e) {
+            cursor.close();
+            throw e;
+        }
     }
 
     private KvStore.Cursor open(Bytes from, Bytes until) {

@@ -10,6 +10,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.Dot;
+import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
@@ -18,9 +19,11 @@ import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.VersionedRowCodec;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.port.KvBatch;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Compares cached rows with the store.
@@ -34,7 +37,8 @@ class MergedRowsTest {
     private long writes;
 
     private MergedRows over(RowCache cache) {
-        return new MergedRows(store, SPACE, Partitioning.RANGE, cache.newPartition());
+        return new MergedRows(
+                store, SPACE, Partitioning.RANGE, cache.newPartition(), new RowsToClean());
     }
 
     private static Bytes key(int number) {
@@ -83,6 +87,50 @@ class MergedRowsTest {
         }
     }
 
+    private void write(MergedRows rows) {
+        rows.merge(write());
+        KvBatch batch = new KvBatch();
+        rows.addTo(batch);
+        store.write(batch);
+        rows.clear();
+    }
+
+    @Test
+    void aRowThatIsWrittenWhileItsDeletionIsFoundStays() {
+        MergedRows rows = over(new RowCache(0));
+        for (int round = 0; round < 100; round++) {
+            write(rows);
+            var everywhere = VectorClock.EMPTY.with(new Dot(ORIGIN, writes));
+            var collector = new TombstoneGc(store, rows, everywhere, Duration.ZERO);
+            collector.beginStep(new HybridTime(writes), 100).runHere();
+            write(rows);
+            KvBatch batch = new KvBatch();
+            collector.endStep(batch);
+            store.write(batch);
+            DotSet last = new DotSet();
+            last.add(new Dot(ORIGIN, writes));
+            assertThat(rows.mutations(last, 1, 1).rows()).hasSize(1);
+        }
+    }
+
+    @Test
+    void aPassLeavesOutCleanRows() {
+        MergedRows rows = over(new RowCache(0));
+        RowVersion lasting =
+                Stream.generate(() -> write().rows().getFirst())
+                        .filter(rows::isClean)
+                        .findFirst()
+                        .orElseThrow()
+                        .versions()
+                        .getFirst();
+        for (int i = 0; i < 90; i++) store.rows.put(SECTION.concat(key(900 + i)), stored(lasting));
+        collected(rows, HybridTime.ZERO);
+        store.visited = 0;
+        write(rows);
+        collected(rows, HybridTime.ZERO);
+        assertThat(store.visited).isLessThan(20);
+    }
+
     /// A duplicate of the request may still arrive, and only the row knows its answer.
     @Test
     void aDeletedRegisterIsKeptUntilItsLastAnswerIsOldEnough() {
@@ -121,7 +169,7 @@ class MergedRowsTest {
     private void collect(MergedRows rows, HybridTime horizon, KvBatch batch) {
         TreeMap<WriterIncarnation, Long> everywhere = new TreeMap<>();
         everywhere.put(ORIGIN, writes);
-        new TombstoneGc(store, rows, SECTION, new VectorClock(everywhere))
+        new TombstoneGc(store, rows, new VectorClock(everywhere), Duration.ZERO)
                 .runStep(horizon, 100, batch);
     }
 }

@@ -3,6 +3,7 @@ package io.capstan.storage.shard;
 import static io.capstan.storage.shard.ShardFixtures.tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OldVersionGcTest {
     private final MemoryStore store = new MemoryStore();
-    private final ShardStore shard = ShardFixtures.create(store, Partitioning.RANGE);
+    private ShardStore shard = ShardFixtures.create(store, Partitioning.RANGE);
 
     private void write(String key, boolean deletes) {
         long index = shard.appliedIndex() + 1;
@@ -38,6 +39,7 @@ class OldVersionGcTest {
         for (int steps = 1; ; steps++) {
             KvBatch batch = new KvBatch();
             boolean isOver = collector.runStep(new HybridTime(horizon), 10, batch);
+            if (isOver) shard.rows().markIfClean(() -> 14, batch);
             store.write(batch);
             if (isOver || steps == maxSteps) return steps;
         }
@@ -51,6 +53,29 @@ class OldVersionGcTest {
         write("m7", false);
         for (int i = 0; i < 100; i++) write((i % 2 == 0 ? "a" : "z") + i, false);
         assertThat(collect(shard.appliedIndex(), 1_000)).isLessThan(20);
+    }
+
+    private void restart() {
+        shard =
+                ShardStore.open(store, shard.shard(), shard.replica(), ShardFixtures.rows())
+                        .orElseThrow();
+    }
+
+    @Test
+    void aRestartRereadsOnlyAShardThatWasWrittenSinceItsLastPass() {
+        for (int i = 0; i < 200; i++) write("m" + i, false);
+        collect(0, 1_000);
+        shard.skip(201, 2, new HybridTime(201));
+        ShardFixtures.write(store, shard);
+        assertThat(store.rows)
+                .containsEntry(
+                        shard.rows().layout().ownSpace().concat(Bytes.utf8("lc")),
+                        Bytes.wrap(new byte[2]));
+        restart();
+        assertThat(collect(0, 1_000)).isLessThan(3);
+        write("m7", false);
+        restart();
+        assertThat(collect(0, 1_000)).isGreaterThan(20);
     }
 
     @ParameterizedTest

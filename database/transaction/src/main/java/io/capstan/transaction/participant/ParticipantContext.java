@@ -12,11 +12,15 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.kernel.time.CurrentTime;
+import io.capstan.storage.shard.ColdReads;
 import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// What a [Participant] needs from its replica and its node.
 public interface ParticipantContext {
@@ -50,6 +54,22 @@ public interface ParticipantContext {
 
     /// Has a reader thread run the job, and calls `then` in a later turn.
     void startRead(Readers.Job job, Consumer<Result> then);
+
+    /// Whether a reader thread can fetch rows from the disk. The catalog waits for none.
+    default boolean mayFetch() {
+        return canStartRead() && !store().shard().equals(ShardId.SYSTEM);
+    }
+
+    /// Empty if the read needs the disk. Then the job of `fetch` runs, and after it `again`, which
+    /// should read without this method. See [ColdReads].
+    default <T> Optional<T> readOrFetch(
+            Supplier<T> read, Function<ColdReads, Readers.Job> fetch, Runnable again) {
+        if (!mayFetch()) return Optional.of(read.get());
+        ColdReads cold = store().rows().coldReads();
+        Optional<T> result = cold.inMemory(read);
+        if (result.isEmpty()) startRead(fetch.apply(cold), _ -> again.run());
+        return result;
+    }
 
     /// Whether somebody still waits for the request's answer.
     boolean isAwaited(Request request);

@@ -16,7 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the queries that carry a shard program, once their level allows it: on the loop if they are
-/// short, else on a reader thread. It holds back those that wait for an output.
+/// short and their rows are in memory, else on a reader thread. It holds back those that wait for
+/// an output.
 ///
 /// A query that waits is run again on a later state of the same replica. That state still includes
 /// all that its level had to include, so the level needs no second proof.
@@ -60,9 +61,14 @@ final class ProgramQueries {
         Outcome.Done granted =
                 context.done(Result.WRITTEN, store.appliedStamp()).withEvidence(evidence);
         var query = new Waiting(request, store.appliedIndex(), untilNanos, again);
-        runShort(call)
+        Optional<Optional<ProgramRun>> inMemory =
+                context.mayFetch() && !store.hasPending()
+                        ? store.rows().coldReads().inMemory(() -> runShort(call))
+                        : Optional.of(runShort(call));
+        inMemory.flatMap(run -> run)
                 .ifPresentOrElse(
-                        run -> ended(query, call, granted, run), () -> start(query, call, granted));
+                        run -> ended(query, call, granted, run),
+                        () -> start(query, call, granted, inMemory.isEmpty()));
     }
 
     private Optional<ProgramRun> runShort(ProgramCall call) {
@@ -75,7 +81,7 @@ final class ProgramQueries {
         return run;
     }
 
-    private void start(Waiting query, ProgramCall call, Outcome.Done granted) {
+    private void start(Waiting query, ProgramCall call, Outcome.Done granted, boolean needsDisk) {
         if (context.store().hasPending())
             refuse(query, ErrorCode.DISK_STALLED, "has a store that is behind");
         else if (!context.canStartRead())
@@ -85,6 +91,7 @@ final class ProgramQueries {
                     context.store()
                             .programs()
                             .job(call, context.programs(), context.now().hybrid());
+            if (needsDisk) job.expectDisk();
             context.startRead(
                     job,
                     _ ->

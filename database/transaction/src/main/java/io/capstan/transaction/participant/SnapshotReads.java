@@ -113,6 +113,7 @@ final class SnapshotReads {
         private final HybridTime appliedAtArrival = context.store().appliedStamp();
         private HybridTime time;
         private boolean mayMove;
+        private boolean hasFetched;
 
         PendingRead(
                 Request request,
@@ -190,6 +191,19 @@ final class SnapshotReads {
 
         /// Empty if a reader thread has taken over.
         private Optional<Outcome> readOrStart() {
+            if (hasFetched || read.lock().isPresent() || !TransactionReader.walksOver(target))
+                return readNow();
+            hasFetched = true;
+            return context.readOrFetch(
+                            this::readNow, cold -> cold.fetch(target, time), this::runIfAwaited)
+                    .flatMap(outcome -> outcome);
+        }
+
+        private void runIfAwaited() {
+            if (context.isAwaited(request)) run();
+        }
+
+        private Optional<Outcome> readNow() {
             TransactionReader reader = context.store().readerAt(time);
             return switch (target) {
                 case RowsToRead.Keys keys -> Optional.of(get(reader, keys.keys()));

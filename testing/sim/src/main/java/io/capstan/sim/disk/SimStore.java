@@ -64,13 +64,36 @@ public final class SimStore implements KvStore {
     private record PartlyCached(View all, Randomness random) implements View {
         @Override
         public Optional<Bytes> get(Bytes key) {
+            if (random.below(4) == 0) throw new NotInMemory();
             return all.get(key);
         }
 
         @Override
         public Cursor scan(Bytes from, Bytes until) {
-            if (random.below(4) == 0) throw new NotInMemory();
-            return all.scan(from, until);
+            return new PartlyCachedCursor(all.scan(from, until), random);
+        }
+    }
+
+    private record PartlyCachedCursor(Cursor all, Randomness random) implements Cursor {
+        @Override
+        public boolean next() {
+            if (random.below(6) == 0) throw new NotInMemory();
+            return all.next();
+        }
+
+        @Override
+        public Bytes key() {
+            return all.key();
+        }
+
+        @Override
+        public Bytes value() {
+            return all.value();
+        }
+
+        @Override
+        public void close() {
+            all.close();
         }
     }
 

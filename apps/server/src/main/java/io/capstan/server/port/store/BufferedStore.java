@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 
 /// Collects small batches and writes them to the store below as one. [RocksStore] inserts the keys
 /// of a large batch faster, and records that every batch overwrites reach it only once. Written by
@@ -113,8 +114,17 @@ public final class BufferedStore implements KvStore {
 
     @Override
     public Snapshot snapshot() {
+        return snapshotOver(below::snapshot);
+    }
+
+    @Override
+    public Snapshot uncachedSnapshot() {
+        return snapshotOver(below::uncachedSnapshot);
+    }
+
+    private Snapshot snapshotOver(Supplier<Snapshot> ofBelow) {
         List<WriteBuffer> queued = queue.newestFirst();
-        Snapshot stored = below.snapshot();
+        Snapshot stored = ofBelow.get();
         return overlay(buffer, queued, stored, stored::close);
     }
 

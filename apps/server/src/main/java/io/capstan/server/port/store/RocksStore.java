@@ -127,6 +127,15 @@ public final class RocksStore implements KvStore, AutoCloseable {
 
     @Override
     public Snapshot snapshot() {
+        return newSnapshot();
+    }
+
+    @Override
+    public Snapshot uncachedSnapshot() {
+        return newSnapshot().withoutFillingCache();
+    }
+
+    private RocksView newSnapshot() {
         return new RocksView(
                 db, db.getSnapshot(), options.knowsStems(), ReadTier.READ_ALL_TIER, open);
     }

@@ -13,6 +13,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
 
 /// Reads a snapshot of RocksDB or, without one, its newest state. Any thread may use it.
 ///
@@ -23,11 +24,12 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
     private final @Nullable Snapshot snapshot;
     private final boolean knowsStems;
     private final ReadTier tier;
+    private boolean fillsCache = true;
     private final Set<RocksStore.Resource> open;
     private final ReadOptions pointReads;
     private final IteratorPool iterators;
 
-    /// `knowsStems`: whether the database has a [StemExtractor]. `tier`: where cursors may read.
+    /// `knowsStems`: whether the database has a [StemExtractor]. `tier`: where it may read.
     RocksView(
             RocksDB db,
             @Nullable Snapshot snapshot,
@@ -48,6 +50,13 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
         open.add(this);
     }
 
+    /// Call it before the first read.
+    RocksView withoutFillingCache() {
+        fillsCache = false;
+        pointReads.setFillCache(false);
+        return this;
+    }
+
     IteratorPool iterators() {
         return iterators;
     }
@@ -57,6 +66,8 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
         try {
             return Optional.ofNullable(db.get(pointReads, key.toArray())).map(Bytes::wrap);
         } catch (RocksDBException e) {
+            if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete)
+                throw new KvStore.NotInMemory();
             throw new PortFailure("cannot read the store: " + e.getMessage(), e);
         }
     }
@@ -84,7 +95,11 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
         // RocksDB keeps statistics for each thread, and counts every comparison of keys in them.
         db.setPerfLevel(PerfLevel.DISABLE);
         ReadOptions reads =
-                new ReadOptions().setSnapshot(snapshot).setTotalOrderSeek(true).setReadTier(tier);
+                new ReadOptions()
+                        .setSnapshot(snapshot)
+                        .setTotalOrderSeek(true)
+                        .setFillCache(fillsCache)
+                        .setReadTier(tier);
         Slice first = backward ? new Slice(from.toArray()) : null;
         Slice end = until.isEmpty() ? null : new Slice(until.toArray());
         if (first != null) reads.setIterateLowerBound(first);

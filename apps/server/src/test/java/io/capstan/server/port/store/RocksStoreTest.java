@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +76,49 @@ class RocksStoreTest {
             }
         }
         assertThat(onDisk).isBetween(50, 1_000);
+    }
+
+    @Test
+    void getsAndScansInMemoryAreRightOrBrokenOff() {
+        for (long time = 1; time <= 3; time++)
+            try (RocksStore store = new RocksStore(folder, gathered)) {
+                KvBatch batch = new KvBatch();
+                for (long row = 0; row < 6_000; row += time)
+                    if (time == 3) batch.delete(version(row, 0));
+                    else batch.put(version(row, 0), Bytes.wrap(new byte[100 + (int) time]));
+                if (time == 2) batch.deleteRange(version(900, 0), version(1_100, 0));
+                store.write(batch);
+            }
+        int onDisk = 0;
+        try (RocksStore store = new RocksStore(folder, gathered);
+                KvStore.Snapshot uncached = store.uncachedSnapshot()) {
+            KvStore.View inMemory = store.inMemory().orElseThrow();
+            for (int i = 0; i < 900; i++) {
+                List<Bytes> expected = read(i, uncached);
+                try {
+                    assertThat(read(i, inMemory)).isEqualTo(expected);
+                } catch (KvStore.NotInMemory _) {
+                    onDisk++;
+                    assertThat(read(i, store.latest()))
+                            .isEqualTo(read(i, inMemory))
+                            .isEqualTo(expected);
+                }
+            }
+        }
+        assertThat(onDisk).isBetween(50, 600);
+    }
+
+    private static List<Bytes> read(int number, KvStore.View view) {
+        long row = number * 613L % 5_987;
+        if (number % 3 == 0) return view.get(version(row, 0)).stream().toList();
+        List<Bytes> found = new ArrayList<>();
+        try (KvStore.Cursor rows =
+                number % 3 == 1
+                        ? view.scan(version(row, 0), version(row + 50, 0))
+                        : view.scanBackward(version(row, 0), version(row + 50, 0))) {
+            while (rows.next()) found.add(rows.key().concat(rows.value()));
+        }
+        return found;
     }
 
     private static Bytes version(long row, long time) {
