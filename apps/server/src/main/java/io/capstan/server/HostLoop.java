@@ -7,8 +7,10 @@ import io.capstan.kernel.port.Clock;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.node.host.WakingPort;
+import io.capstan.node.message.ArrivedFrame;
 import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.network.FrameInbox;
+import io.capstan.server.port.network.SlowCores;
 import io.capstan.server.telemetry.LatestStatus;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CancellationException;
@@ -26,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// the host takes one turn over everything received, and the same thread writes what the host
 /// sends. With one loop, a request changes threads only to wait for the disk.
 ///
-/// Between two turns the loop serves its connections once. Other threads may post work; posting
-/// wakes a sleeping loop.
+/// Between turns the loop serves its connections. Other threads may post work; posting wakes a
+/// sleeping loop.
 ///
 /// Waiting frames are bounded by [#MAX_WAITING_BYTES]: above it the network stops reading, which
 /// pushes back on the senders. A turn takes no more frames than the host has room for. Completions
@@ -39,10 +41,15 @@ public final class HostLoop implements CompletionListener, FrameInbox {
     /// Bytes of frames that may wait for the host's next turn; above it the network stops reading.
     static final long MAX_WAITING_BYTES = 32L << 20;
 
+    /// Netty reads no socket while tasks keep coming, as they do from other loops. After turns of
+    /// this length the next one waits for a timer, which fires after the sockets were read.
+    private static final long MAX_NANOS_WITHOUT_SOCKETS = 1_000_000;
+
     /// The host counts as idle after this long without a turn.
     private static final long IDLE_AFTER_NANOS = 20_000_000;
 
-    private record ReceivedFrame(NodeId from, Bytes frame) {}
+    /// Decoded requests take several times their bytes. Beyond this, frames wait as they are.
+    private static final long MAX_DECODED_BYTES = 2L << 20;
 
     private record HostTask(CompletableFuture<?> result, Runnable action) {}
 
@@ -58,7 +65,7 @@ public final class HostLoop implements CompletionListener, FrameInbox {
     private final Clock clock;
     private final Reader reader;
     private final LatestStatus latestStatus;
-    private final ConcurrentLinkedQueue<ReceivedFrame> receivedFrames =
+    private final ConcurrentLinkedQueue<ArrivedFrame> receivedFrames =
             new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Completion> completions = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<HostTask> tasks = new ConcurrentLinkedQueue<>();
@@ -74,6 +81,7 @@ public final class HostLoop implements CompletionListener, FrameInbox {
     private @Nullable Future<?> timer;
     private long timerNanos = Long.MAX_VALUE;
     private long lastTurnNanos;
+    private long nanosSinceTimer;
     private boolean idleCheckScheduled;
 
     /// `reader` is called when there is room again after reading was paused. After turns, the
@@ -131,7 +139,10 @@ public final class HostLoop implements CompletionListener, FrameInbox {
 
     @Override
     public boolean received(NodeId from, Bytes frame) {
-        receivedFrames.add(new ReceivedFrame(from, frame));
+        ArrivedFrame arrived = new ArrivedFrame(from, frame);
+        if (!loop.inEventLoop() && waitingBytes.get() + frame.length() <= MAX_DECODED_BYTES)
+            arrived.decodeAhead();
+        receivedFrames.add(arrived);
         boolean full = waitingBytes.addAndGet(frame.length()) > MAX_WAITING_BYTES;
         if (full) readingPaused = true;
         requestTurn();
@@ -181,7 +192,8 @@ public final class HostLoop implements CompletionListener, FrameInbox {
 
     private void runRequestedTurn() {
         turnRequested.set(false);
-        turn();
+        if (nanosSinceTimer < MAX_NANOS_WITHOUT_SOCKETS) turn();
+        else setTimer(clock.monotonicNanos());
     }
 
     private void turn() {
@@ -191,13 +203,17 @@ public final class HostLoop implements CompletionListener, FrameInbox {
             deliverPending(running);
             long now = clock.monotonicNanos();
             if (running.hasWork() || running.nextTimerNanos() <= now) {
+                long begun = SlowCores.workNanos(now);
                 running.turn();
-                running.turnTook(clock.monotonicNanos() - now);
+                long took = SlowCores.workNanos(clock.monotonicNanos()) - begun;
+                running.turnTook(took);
+                nanosSinceTimer += took;
                 running.exclusion().ifPresent(excluded::complete);
                 lastTurnNanos = now;
                 latestStatus.publishAfterTurn(running, now);
                 scheduleIdleCheck(IDLE_AFTER_NANOS);
             }
+            SlowCores.catchUp();
             // Even if a timer is already due, the loop serves its connections first.
             boolean more = running.hasWork() || !receivedFrames.isEmpty();
             setTimer(more ? now : running.nextTimerNanos());
@@ -215,10 +231,10 @@ public final class HostLoop implements CompletionListener, FrameInbox {
     private void deliverPending(Host host) {
         long taken = 0;
         for (int frames = 0; frames < Host.MAX_FRAMES && taken <= MAX_WAITING_BYTES; frames++) {
-            ReceivedFrame next = receivedFrames.poll();
+            ArrivedFrame next = receivedFrames.poll();
             if (next == null) break;
-            host.received(next.from, next.frame);
-            taken += next.frame.length();
+            host.received(next);
+            taken += next.length();
         }
         if (taken > 0) waitingBytes.addAndGet(-taken);
         for (Completion next = completions.poll(); next != null; next = completions.poll())
@@ -246,6 +262,7 @@ public final class HostLoop implements CompletionListener, FrameInbox {
 
     private void timerFired() {
         timerNanos = Long.MAX_VALUE;
+        nanosSinceTimer = 0;
         turn();
     }
 

@@ -38,11 +38,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Collects the messages of all frames of a turn, and delivers each to its receiver once the turn's
 /// time is known.
 public final class MessageDispatcher implements IncomingFrames.Receiver {
-    private record ReceivedMessage(Frame.Header header, Envelope envelope, boolean repeated) {}
+    private record ReceivedMessage(
+            Frame.Header header, Envelope envelope, @Nullable Request request, boolean repeated) {}
 
     private final Replicas replicas;
     private final NodeActors actors;
@@ -85,9 +87,10 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
     }
 
     @Override
-    public void envelope(Frame.Header header, Envelope envelope, boolean repeated) {
+    public void envelope(
+            Frame.Header header, Envelope envelope, @Nullable Request request, boolean repeated) {
         if (!refusals.isEmpty()) refusals.remove(header.from());
-        received.add(new ReceivedMessage(header, envelope, repeated));
+        received.add(new ReceivedMessage(header, envelope, request, repeated));
     }
 
     @Override
@@ -175,7 +178,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
                 if (ofNode) toReplica(from, envelope);
             }
             case Envelope.REQUEST -> {
-                if (!arrival.repeated) requestReceived(from, envelope);
+                if (!arrival.repeated) requestReceived(from, envelope, arrival.request);
             }
             case Envelope.OUTCOME -> {
                 if (ofNode)
@@ -229,8 +232,8 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
         throw new MalformedDataException("an unexpected bootstrap answer");
     }
 
-    private void requestReceived(NodeId from, Envelope envelope) {
-        Request request = RequestCodec.INSTANCE.decode(envelope.body());
+    private void requestReceived(NodeId from, Envelope envelope, @Nullable Request decoded) {
+        Request request = decoded != null ? decoded : RequestCodec.INSTANCE.decode(envelope.body());
         if (!request.origin().equals(from))
             throw new MalformedDataException(
                     "a request of " + request.origin() + " came from " + from);

@@ -24,6 +24,7 @@ import io.capstan.node.dispatch.ReaderJobs;
 import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.InitialCluster;
+import io.capstan.node.message.ArrivedFrame;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.overload.OverloadProtection;
 import io.capstan.node.replica.AppliedBytes;
@@ -138,7 +139,11 @@ public final class Host {
     /// A frame has arrived. It is dropped if too much is waiting already, data frames before
     /// liveness frames.
     public void received(NodeId from, Bytes frame) {
-        inputs.received(from, frame);
+        received(new ArrivedFrame(from, frame));
+    }
+
+    public void received(ArrivedFrame frame) {
+        inputs.received(frame);
     }
 
     /// For clients in this process. Its requests are inputs too: they wait for the next turn.

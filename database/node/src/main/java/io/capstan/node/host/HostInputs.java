@@ -1,12 +1,11 @@
 package io.capstan.node.host;
 
-import io.capstan.core.Bytes;
-import io.capstan.core.id.NodeId;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.dispatch.LocalRequests;
 import io.capstan.node.dispatch.MessageDispatcher;
 import io.capstan.node.handshake.Handshakes;
+import io.capstan.node.message.ArrivedFrame;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.StoreWriter;
@@ -53,9 +52,9 @@ final class HostInputs {
         this.observer = observer;
     }
 
-    void received(NodeId from, Bytes frame) {
-        if (!incoming.offer(from, frame))
-            observer.frameRefused(from, "too many frames are waiting");
+    void received(ArrivedFrame frame) {
+        if (!incoming.offer(frame))
+            observer.frameRefused(frame.from, "too many frames are waiting");
     }
 
     void synced(long ticket) {

@@ -3,6 +3,7 @@ package io.capstan.node.message;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.request.Request;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
@@ -47,11 +48,14 @@ public final class IncomingFrames {
 
     private static final long SECOND = 1_000;
 
-    private record BufferedFrame(NodeId from, Bytes bytes) {}
-
     /// Receives the messages of the frames.
     public interface Receiver {
-        void envelope(Frame.Header header, Envelope envelope, boolean repeated);
+        /// `request`: the envelope's, if that is decoded already.
+        void envelope(
+                Frame.Header header,
+                Envelope envelope,
+                @Nullable Request request,
+                boolean repeated);
 
         void refused(NodeId from, String why);
 
@@ -70,8 +74,8 @@ public final class IncomingFrames {
     private final ClusterId cluster;
     private final SenderCheck senderCheck;
     private final HybridClock hybrid;
-    private final ArrayDeque<BufferedFrame> liveness = new ArrayDeque<>();
-    private final ArrayDeque<BufferedFrame> data = new ArrayDeque<>();
+    private final ArrayDeque<ArrivedFrame> liveness = new ArrayDeque<>();
+    private final ArrayDeque<ArrivedFrame> data = new ArrayDeque<>();
     private final SortedMap<NodeId, SeenFrames> senders = new TreeMap<>();
     private int takenLiveness;
     private int takenData;
@@ -87,14 +91,14 @@ public final class IncomingFrames {
 
     /// Buffers a frame. Returns false if it is dropped. A client's frame never counts as liveness,
     /// whatever it says.
-    public boolean offer(NodeId from, Bytes frame) {
-        if (FrameCodec.isLiveness(frame) && !from.isClient()) {
+    public boolean offer(ArrivedFrame frame) {
+        if (FrameCodec.isLiveness(frame.bytes) && !frame.from.isClient()) {
             if (liveness.size() >= MAX_LIVENESS_FRAMES) return false;
-            liveness.add(new BufferedFrame(from, frame));
+            liveness.add(frame);
             return true;
         }
         if (data.size() >= MAX_FRAMES || waitingBytes + frame.length() > MAX_BYTES) return false;
-        data.add(new BufferedFrame(from, frame));
+        data.add(frame);
         waitingBytes += frame.length();
         return true;
     }
@@ -132,21 +136,23 @@ public final class IncomingFrames {
     public void drain(long wallMillis, Receiver to) {
         for (; takenLiveness > 0; takenLiveness--) decode(liveness.remove(), wallMillis, to);
         for (; takenData > 0; takenData--) {
-            BufferedFrame next = data.remove();
+            ArrivedFrame next = data.remove();
             waitingBytes -= next.bytes.length();
             decode(next, wallMillis, to);
         }
     }
 
-    private void decode(BufferedFrame next, long wallMillis, Receiver to) {
+    private void decode(ArrivedFrame next, long wallMillis, Receiver to) {
         try {
-            deliver(next.from, FrameCodec.decode(next.bytes), wallMillis, to);
+            deliver(next, wallMillis, to);
         } catch (MalformedDataException e) {
             to.refused(next.from, String.valueOf(e.getMessage()));
         }
     }
 
-    private void deliver(NodeId from, Frame frame, long wallMillis, Receiver to) {
+    private void deliver(ArrivedFrame arrived, long wallMillis, Receiver to) {
+        NodeId from = arrived.from;
+        Frame frame = arrived.frame();
         Frame.Header header = frame.header();
         NodeId sender = header.from();
         if (!sender.equals(from)) {
@@ -175,7 +181,7 @@ public final class IncomingFrames {
         }
         // Rows of the catalog are true whichever process of a node sends them.
         if (!isNewClient && beginsWith(envelopes, Envelope.SYSTEM_GROUP)) {
-            to.envelope(header, envelopes.getFirst(), false);
+            to.envelope(header, envelopes.getFirst(), null, false);
             return;
         }
         FrameOrigin origin =
@@ -183,17 +189,15 @@ public final class IncomingFrames {
                         ? FrameOrigin.decode(envelopes.getFirst().body())
                         : null;
         if (sender.isClient() || senderCheck.accepts(header, origin))
-            deliverMessages(
-                    header,
-                    origin == null ? envelopes : envelopes.subList(1, envelopes.size()),
-                    to);
+            deliverMessages(arrived, frame, origin == null ? 0 : 1, to);
     }
 
     private static boolean beginsWith(List<Envelope> envelopes, int kind) {
         return !envelopes.isEmpty() && envelopes.getFirst().kind() == kind;
     }
 
-    private void deliverMessages(Frame.Header header, List<Envelope> envelopes, Receiver to) {
+    private void deliverMessages(ArrivedFrame arrived, Frame frame, int first, Receiver to) {
+        Frame.Header header = frame.header();
         NodeId sender = header.from();
         SeenFrames seen = senders.computeIfAbsent(sender, s -> new SeenFrames());
         if (senders.size() > MAX_SENDERS) forgetOneSender(sender);
@@ -205,7 +209,8 @@ public final class IncomingFrames {
         if (!leaps) lamport = Math.max(lamport, header.lamport());
         delivered++;
         boolean repeated = !seen.isNew(header.lamport());
-        for (Envelope envelope : envelopes) to.envelope(header, envelope, repeated);
+        for (int i = first; i < frame.envelopes().size(); i++)
+            to.envelope(header, frame.envelopes().get(i), arrived.requestAt(i), repeated);
     }
 
     /// Both sides see this message. Setting a clock back does not help a running node: its hybrid

@@ -8,6 +8,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.Network.Priority;
+import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.Envelope;
@@ -32,7 +33,11 @@ class IncomingFramesTest {
     private final IncomingFrames.Receiver receiver =
             new IncomingFrames.Receiver() {
                 @Override
-                public void envelope(Frame.Header header, Envelope envelope, boolean repeated) {
+                public void envelope(
+                        Frame.Header header,
+                        Envelope envelope,
+                        @Nullable Request request,
+                        boolean repeated) {
                     received.add((repeated ? "again " : "") + header.from());
                 }
 
@@ -66,7 +71,10 @@ class IncomingFramesTest {
 
     private String deliver(NodeId from, long lamport) {
         received.clear();
-        assertThat(frames.offer(from, frame(from, Priority.DATA, lamport))).isTrue();
+        var arrived = new ArrivedFrame(from, frame(from, Priority.DATA, lamport));
+        // Its request is malformed, which only the host may report.
+        arrived.decodeAhead();
+        assertThat(frames.offer(arrived)).isTrue();
         frames.markTurn();
         frames.drain(0, receiver);
         return String.join(" ", received);
@@ -97,9 +105,11 @@ class IncomingFramesTest {
 
     @Test
     void clientLivenessFramesAreQueuedAsData() {
-        assertThat(frames.offer(CLIENT, frame(CLIENT, Priority.LIVENESS, 1))).isTrue();
+        assertThat(frames.offer(new ArrivedFrame(CLIENT, frame(CLIENT, Priority.LIVENESS, 1))))
+                .isTrue();
         assertThat(frames.waitingBytes()).isPositive();
-        assertThat(frames.offer(NODE, frame(NODE, Priority.LIVENESS, 1))).isTrue();
+        assertThat(frames.offer(new ArrivedFrame(NODE, frame(NODE, Priority.LIVENESS, 1))))
+                .isTrue();
         frames.markTurn();
         frames.drain(0, receiver);
         assertThat(received).containsExactly("n7", "c9");

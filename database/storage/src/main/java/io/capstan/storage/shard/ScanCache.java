@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The [VersionBlock]s that scans have packed, for all shards of a node. Reading a row from one is
-/// several times faster than from the store, and meets no old versions. They share the limit of the
-/// [RowCache].
+/// The [VersionBlock]s that scans have packed, for the shards of one stripe. Reading a row from one
+/// is several times faster than from the store, and meets no old versions. They share the limit of
+/// the [RowCache].
 ///
 /// Invariant: a block has the newest version of every row in its range. So a write updates or
 /// removes the block of its row, and a reader's new block is not taken if a write has met it since

@@ -16,17 +16,17 @@ import java.util.concurrent.locks.LockSupport;
 ///
 /// A loop sleeps in proportion to the processor time that it has just used. Waiting earns it
 /// nothing, as on a real core.
-final class SlowCores {
+public final class SlowCores {
     private static final int FULL_SPEED = 100;
     private static final int PERCENT =
             Math.clamp(Integer.getInteger("capstan.test.loopPercent", FULL_SPEED), 1, FULL_SPEED);
 
     static final boolean ARE_ON = PERCENT < FULL_SPEED;
 
-    /// A shorter sleep would be inexact; it is added to the next one.
-    private static final long MIN_SLEEP_NANOS = 200_000;
+    /// A thread wakes with cold caches, so it sleeps only once it has worked for 100 µs.
+    private static final long MIN_SLEEP_NANOS = 100_000L * FULL_SPEED / PERCENT;
 
-    /// Loading classes would otherwise stop a new node for longer than its peers wait.
+    /// A longer sleep is taken in parts, or loading classes would make a node look dead.
     private static final long MAX_SLEEP_NANOS = 400_000_000;
 
     /// If it names a file, loops are slow only while that exists, so that a node can warm up.
@@ -51,8 +51,14 @@ final class SlowCores {
     }
 
     /// Returns when a slow core would have done this thread's work so far.
-    static void catchUp() {
+    public static void catchUp() {
         if (ARE_ON) OF_THREAD.get().sleep();
+    }
+
+    /// The clock that measures turns. It omits the sleep, or admission would give slow loops only
+    /// tiny batches.
+    public static long workNanos(long monotonicNanos) {
+        return ARE_ON ? OF_THREAD.get().threads.getCurrentThreadCpuTime() : monotonicNanos;
     }
 
     private void sleep() {
@@ -64,8 +70,11 @@ final class SlowCores {
         if (isSlow) owedNanos += (used - usedNanos) * (FULL_SPEED - PERCENT) / PERCENT;
         usedNanos = used;
         if (owedNanos < MIN_SLEEP_NANOS) return;
-        long until = System.nanoTime() + Math.min(owedNanos, MAX_SLEEP_NANOS);
-        while ((owedNanos = until - System.nanoTime()) > 0) LockSupport.parkNanos(owedNanos);
+        long start = System.nanoTime();
+        long until = start + Math.min(owedNanos, MAX_SLEEP_NANOS);
+        for (long left = until - start; left > 0; left = until - System.nanoTime())
+            LockSupport.parkNanos(left);
+        owedNanos -= System.nanoTime() - start;
         usedNanos = threads.getCurrentThreadCpuTime();
     }
 
