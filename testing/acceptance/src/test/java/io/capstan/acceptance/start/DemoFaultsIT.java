@@ -3,6 +3,7 @@ package io.capstan.acceptance.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.acceptance.Retries;
 import io.capstan.cli.Capstan;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Address;
@@ -52,8 +53,10 @@ class DemoFaultsIT {
                 Statement asia = connection.createStatement()) {
             asia.execute("CREATE TABLE stock (id int PRIMARY KEY); SET statement_timeout = '1s'");
             cluster.cut("asia");
-            assertThatThrownBy(() -> asia.execute("SELECT * FROM stock FOR UPDATE"))
-                    .isInstanceOf(SQLException.class);
+            // If asia leads the shard, it answers until its lease ends.
+            Retries.eventually(() ->
+                    assertThatThrownBy(() -> asia.execute("SELECT * FROM stock FOR UPDATE"))
+                            .isInstanceOf(SQLException.class));
             cluster.heal();
             asia.execute("RESET statement_timeout; INSERT INTO stock VALUES (2)");
         }
