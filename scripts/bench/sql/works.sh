@@ -6,7 +6,7 @@
 
 . "$root/scripts/bench/sql/workloads.sh"
 # `load` comes last, because a node is busy with the rows that it drops for minutes afterwards.
-all_works='select-only tpcb-like sysbench orders large analytic plpgsql trigger load'
+all_works='select-only tpcb-like index-lookup generated-key sysbench orders large analytic plpgsql trigger load'
 
 rate_of() { # NAME, with pgbench's report as input
     awk -v name="$1" '/^tps/ { printf "%s\tper second\t%.0f\n", name, $3; found = 1 } END { exit !found }'
@@ -56,6 +56,29 @@ check_select-only() { check_load "$1"; }
 prepare_tpcb-like() { prepare_accounts "$1"; }
 measure_tpcb-like() { run_builtin tpcb-like "$@"; }
 check_tpcb-like() { check_balances "$1"; }
+
+# index-lookup: five rows by an ordinary index. generated-key: one row with a `bigserial`, which the client gets back.
+prepare_application() {
+    query "$1" 'select from visits limit 1' >/dev/null 2>&1 || run_sql "$1" -v scale="$scale" -f "$workloads/application/schema.sql"
+}
+
+run_application() { # SCRIPT URL SECONDS
+    pgbench -n -c 16 -M prepared -s "$scale" -f "$workloads/application/$1.pgbench" -T "$3" "$2"
+}
+
+prepare_index-lookup() { prepare_application "$1"; }
+measure_index-lookup() { run_application lookup "$@" | rate_of 'lookup by index'; }
+
+check_index-lookup() {
+    [ "$(query "$1" 'select count(note) from purchases where customer = 7')" = 5 ] || fail "purchases are missing"
+}
+
+prepare_generated-key() { prepare_application "$1"; }
+measure_generated-key() { run_application insert "$@" | rate_of 'insert with a generated key'; }
+
+check_generated-key() {
+    [ "$(query "$1" 'select max(id) = (select last_value from visits_id_seq) from visits')" = t ] || fail "the last visit is missing"
+}
 
 # sysbench: its read-write mix, on one table with 10,000 rows for each unit of the scale.
 run_sysbench() { # URL ARGUMENT...

@@ -8,10 +8,13 @@ import io.capstan.client.transaction.PendingPart;
 import io.capstan.client.transaction.Savepoint;
 import io.capstan.client.transaction.ScanPage;
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -23,6 +26,7 @@ import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvStaging;
+import io.capstan.sql.store.KvTickets;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.LockOwner;
 import java.util.ArrayList;
@@ -80,7 +84,8 @@ final class ClusterTransaction implements KvTransaction {
         this.waiter = waiter;
         shards = new TransactionShards(copies, tables);
         expectations =
-                new ExpectedRowChecks(transaction, isolation, tables, shards, proofs, waiter);
+                new ExpectedRowChecks(
+                        transaction, isolation, tables, shards, proofs, waiter, keyspaces.version);
         staging = new ClusterStaging(transaction, keyspaces, tables, waiter, this::noteWrite);
         locks =
                 new ClusterLocks(
@@ -140,10 +145,15 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
+        return getEntries(keyspace, keys, Bytes.EMPTY);
+    }
+
+    @Override
+    public List<@Nullable Bytes> getEntries(String keyspace, List<Bytes> keys, Bytes rowPrefix) {
         staging.makeRoom(keyspace, keys.size());
         // Not through `suspendable`: a suspension pays for every frame that it leaves.
         try {
-            Map<Bytes, Row> rows = verifyAndRead(keyspace, keys);
+            Map<Bytes, Row> rows = verifyAndRead(keyspace, keys, rowPrefix);
             waiter.forgetSuspended();
             return valuesOf(keys, rows);
         } catch (CapstanException failure) {
@@ -153,28 +163,50 @@ final class ClusterTransaction implements KvTransaction {
 
     /// The engine reads the key that never exists only to verify what it expects. The shard that it
     /// has used last can do that too.
-    private Map<Bytes, Row> verifyAndRead(String keyspace, List<Bytes> keys) {
+    private Map<Bytes, Row> verifyAndRead(String keyspace, List<Bytes> keys, Bytes rowPrefix) {
         if (KeyspaceNames.belongsToSql(keyspace)
                 && keys.equals(List.of(StoredCatalog.PREFIX))
-                && shards.isSplit(keyspace)) return expectations.verifyAndRead(keyspace, List.of());
+                && shards.isSplit(keyspace))
+            return expectations.verifyAndRead(keyspace, List.of(), Bytes.EMPTY);
         if (!keys.isEmpty()) shards.visit(keyspace, keys.getFirst());
-        return expectations.verifyAndRead(keyspace, keys);
+        return expectations.verifyAndRead(keyspace, keys, rowPrefix);
     }
 
     @Override
     public KvPage scan(KvScan scan) {
-        ScanPage page =
-                read(
-                        scan,
-                        table ->
-                                waiter.await(
-                                        transaction.pageAsync(
-                                                table,
-                                                scan.from(),
-                                                scan.to(),
-                                                ScanConversions.limit(scan),
-                                                ScanConversions.start(scan))));
+        waiter.requireThread();
+        return readPage(scan, Bytes.EMPTY);
+    }
+
+    @Override
+    public KvPage readPage(KvScan scan, Bytes rowPrefix) {
+        visit(scan);
+        ScanPage page = suspendable(() -> expectations.verifyAndScan(scan, rowPrefix));
         return ScanConversions.of(scan, page.rows(), page.more());
+    }
+
+    @Override
+    public Optional<KvTickets> takeTickets(String keyspace, Bytes key, int count) {
+        if (!keyspaces.version.has(Feature.READ_EXTRAS)) return Optional.empty();
+        TransactionResult.RowsRead read =
+                suspendable(() ->
+                        waiter.await(
+                                key,
+                                () ->
+                                        transaction.takeTicketsAsync(
+                                                tables.get(keyspace), key, count)));
+        var taken = (ReadExtra.Tickets) read.extra().orElseThrow();
+        return Optional.of(
+                new KvTickets(
+                        taken.series(),
+                        taken.first(),
+                        read.rows().isEmpty() ? null : read.rows().getFirst().value()));
+    }
+
+    @Override
+    public void requireAbsent(String keyspace, Bytes key) {
+        keyspaces.runOnAnyThread(
+                () -> transaction.requireVersion(tables.get(keyspace), key, HybridTime.ZERO));
     }
 
     @Override
@@ -195,9 +227,10 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public KvPage scanVerified(KvScan scan) {
+        visit(scan);
         ScanPage page =
                 read(
-                        scan,
+                        scan.keyspace(),
                         table ->
                                 transaction.checkedPage(
                                         table,
@@ -261,10 +294,9 @@ final class ClusterTransaction implements KvTransaction {
         return result;
     }
 
-    private ScanPage read(KvScan scan, Function<Table, ScanPage> step) {
+    private void visit(KvScan scan) {
         staging.makeRoom(scan.keyspace(), 1);
         shards.visit(scan.keyspace(), Objects.requireNonNullElse(scan.continuation(), scan.from()));
-        return read(scan.keyspace(), step);
     }
 
     private <T> T read(String keyspace, Function<Table, T> step) {

@@ -2,14 +2,19 @@ package io.capstan.sqlstore;
 
 import static java.util.Objects.requireNonNull;
 
+import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
+import io.capstan.client.transaction.ScanPage;
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.ReadExtra;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvScan;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -21,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Verifies the rows that a transaction [expects][KvTransaction#expect].
 ///
-/// They are read together with other keys of their table where possible, and together with the
-/// first lock of a transaction; otherwise just before the scan or lock. A commit requires the
-/// versions that those reads found.
+/// They are read together with other keys of their table, with a page, and with the first lock of a
+/// transaction; otherwise just before the lock. A commit requires the versions that those reads
+/// found.
 ///
 /// A [copy][VersionCopy] with the expected value stands in for its original. If it is gone or has
 /// another value, a second read asks the original, and only that can fail the expectation.
@@ -39,6 +44,7 @@ final class ExpectedRowChecks {
     private final TransactionTables tables;
     private final TransactionShards shards;
     private final StepWaiter waiter;
+    private final KnownVersion version;
     private final RememberedProofs remembered;
     private final boolean hasOneSnapshot;
     private final Map<Expected, Proof> proofs = new LinkedHashMap<>();
@@ -51,7 +57,9 @@ final class ExpectedRowChecks {
             TransactionTables tables,
             TransactionShards shards,
             RememberedProofs remembered,
-            StepWaiter waiter) {
+            StepWaiter waiter,
+            KnownVersion version) {
+        this.version = version;
         this.remembered = remembered;
         this.transaction = transaction;
         this.tables = tables;
@@ -72,12 +80,44 @@ final class ExpectedRowChecks {
         verifyAll(takeUnverified());
     }
 
-    /// Verifies what is pending, and reads the keys.
-    Map<Bytes, Row> verifyAndRead(String keyspace, List<Bytes> keys) {
+    /// Verifies what is pending, and reads the keys. [KvTransaction#readPage] explains `rowPrefix`.
+    Map<Bytes, Row> verifyAndRead(String keyspace, List<Bytes> keys, Bytes rowPrefix) {
         List<Expected> rest = takeUnverified();
         List<Expected> here = removeAllIn(keyspace, rest);
         verifyAll(rest);
-        return read(keyspace, here, keys);
+        return read(keyspace, here, keys, rowPrefix);
+    }
+
+    ScanPage verifyAndScan(KvScan scan, Bytes rowPrefix) {
+        String keyspace = scan.keyspace();
+        List<Expected> rest = takeUnverified();
+        List<Expected> here = removeAllIn(keyspace, rest);
+        verifyAll(rest);
+        ScanPage page =
+                waiter.await(
+                        scan,
+                        () -> {
+                            Table table = tables.get(keyspace);
+                            readAhead(keysToRead(here, List.of()), scan.from(), rowPrefix);
+                            return transaction.pageAsync(
+                                    table,
+                                    scan.from(),
+                                    scan.to(),
+                                    ScanConversions.limit(scan),
+                                    ScanConversions.start(scan));
+                        });
+        verifyAll(here);
+        return page;
+    }
+
+    /// The keys of an index start with its id, which is as long as that of its table.
+    private void readAhead(List<Bytes> keys, Bytes entry, Bytes rowPrefix) {
+        if ((keys.isEmpty() && rowPrefix.isEmpty()) || !version.has(Feature.READ_EXTRAS)) return;
+        transaction.readAhead(
+                new ReadExtra.RelatedRows(
+                        keys,
+                        entry.slice(0, Math.min(entry.length(), rowPrefix.length())),
+                        rowPrefix));
     }
 
     /// Verifies what is pending, for a transaction that holds nothing. If the key is free, the same
@@ -93,9 +133,12 @@ final class ExpectedRowChecks {
         Map<Bytes, Row> rows =
                 waiter.await(
                         new Read(keyspace, keys, key),
-                        () ->
-                                transaction.getAndTryLockAsync(
-                                        tables.get(keyspace), keys, key, mode));
+                        () -> {
+                            Table table = tables.get(keyspace);
+                            if (shards.areTogether(keyspace, key, keys))
+                                readAhead(keys, Bytes.EMPTY, Bytes.EMPTY);
+                            return transaction.getAndTryLockAsync(table, keys, key, mode);
+                        });
         try {
             check(keyspace, here, keys, rows);
         } catch (KvException failure) {
@@ -160,7 +203,7 @@ final class ExpectedRowChecks {
     private void verifyAll(List<Expected> rest) {
         while (!rest.isEmpty()) {
             String keyspace = rest.getFirst().keyspace();
-            read(keyspace, removeAllIn(keyspace, rest), List.of());
+            read(keyspace, removeAllIn(keyspace, rest), List.of(), Bytes.EMPTY);
         }
     }
 
@@ -179,9 +222,10 @@ final class ExpectedRowChecks {
         return shards.copyForRead(expected.keyspace(), expected.key(), expected.value());
     }
 
-    private Map<Bytes, Row> read(String keyspace, List<Expected> toVerify, List<Bytes> otherKeys) {
+    private Map<Bytes, Row> read(
+            String keyspace, List<Expected> toVerify, List<Bytes> otherKeys, Bytes rowPrefix) {
         List<Bytes> keys = keysToRead(toVerify, otherKeys);
-        Map<Bytes, Row> rows = getAll(keyspace, keys);
+        Map<Bytes, Row> rows = getAll(keyspace, keys, rowPrefix);
         check(keyspace, toVerify, keys.subList(otherKeys.size(), keys.size()), rows);
         return rows;
     }
@@ -204,14 +248,18 @@ final class ExpectedRowChecks {
         }
         if (withoutCopy.isEmpty()) return;
         Map<Bytes, Row> originals =
-                getAll(keyspace, withoutCopy.stream().map(Expected::key).toList());
+                getAll(keyspace, withoutCopy.stream().map(Expected::key).toList(), Bytes.EMPTY);
         withoutCopy.forEach(expected -> checkOriginal(expected, originals.get(expected.key())));
     }
 
-    private Map<Bytes, Row> getAll(String keyspace, List<Bytes> keys) {
+    private Map<Bytes, Row> getAll(String keyspace, List<Bytes> keys, Bytes rowPrefix) {
         return waiter.await(
                 new Read(keyspace, keys, null),
-                () -> transaction.getAllAsync(tables.get(keyspace), keys));
+                () -> {
+                    Table table = tables.get(keyspace);
+                    if (!rowPrefix.isEmpty()) readAhead(List.of(), keys.getFirst(), rowPrefix);
+                    return transaction.getAllAsync(table, keys);
+                });
     }
 
     private void checkOriginal(Expected expected, @Nullable Row row) {

@@ -6,6 +6,7 @@ import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.VersionCopy;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
@@ -49,6 +50,13 @@ final class TransactionShards {
 
     boolean isSplit(String keyspace) {
         return use(keyspace).shards.isSplit();
+    }
+
+    /// Whether the `others` seem to lie in the shard of this key.
+    boolean areTogether(String keyspace, Bytes key, List<Bytes> others) {
+        ShardStarts starts = use(keyspace).shards;
+        return !starts.isSplit()
+                || others.stream().map(starts::of).allMatch(starts.of(key)::equals);
     }
 
     /// The next read or lock begins at this key. This does not look the keyspace up: if it is gone,

@@ -30,6 +30,7 @@ import io.capstan.sqlsim.program.KeptLocks;
 import io.capstan.sqlsim.program.ListAppend;
 import io.capstan.sqlsim.program.LoneRegion;
 import io.capstan.sqlsim.program.ManyRows;
+import io.capstan.sqlsim.program.Members;
 import io.capstan.sqlsim.program.Migrations;
 import io.capstan.sqlsim.program.MovingKeys;
 import io.capstan.sqlsim.program.ObjectPrograms;
@@ -121,7 +122,7 @@ final class SqlLoad implements ClientLoad {
         world = simulation.world();
         random = run.random();
         nodes = new SqlNodes(world, run, this::reportDefect);
-        checksFreshness = chosen == SqlPlan.Programs.FRESH;
+        checksFreshness = chosen == SqlPlan.Programs.FRESH || chosen == SqlPlan.Programs.LOOKUPS;
 
         changesPolicies = random.chance(RUNS_WITH_POLICIES) && !checksFreshness;
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
@@ -142,6 +143,7 @@ final class SqlLoad implements ClientLoad {
                         case SESSIONS -> SessionPrograms.all();
                         case CONVERSIONS -> List.of(new ConvertedTables());
                         case AVAILABLE -> List.of(new Votes(run), new AvailableCarts(run));
+                        case LOOKUPS -> List.of(new Members());
                         case DROPS -> List.of(new ClearedBins(run));
                         case LOCKS -> List.of(new KeptLocks());
                         case FRESH ->

@@ -27,6 +27,7 @@ import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.KeptLocks;
 import io.capstan.sqlsim.program.LoneRegion;
 import io.capstan.sqlsim.program.ManyRows;
+import io.capstan.sqlsim.program.Members;
 import io.capstan.sqlsim.program.ObjectPrograms;
 import io.capstan.sqlsim.program.Restores;
 import io.capstan.sqlsim.program.SessionPrograms;
@@ -60,7 +61,7 @@ public record SqlPlan(
         Programs programs)
         implements ExternalWorkload {
     /// The usual programs, the [SessionPrograms], [KeptLocks], [Votes], [ConvertedTables],
-    /// [FreshCounters], [ClearedBins] or the [ObjectPrograms].
+    /// [FreshCounters], [ClearedBins], [Members] or the [ObjectPrograms].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
@@ -70,6 +71,7 @@ public record SqlPlan(
         AVAILABLE("sql-available"),
         LEVELS("sql-levels"),
         DROPS("sql-drops"),
+        LOOKUPS("sql-lookups"),
         OBJECTS("sql-objects");
 
         private final String workload;
@@ -155,6 +157,7 @@ public record SqlPlan(
                                     case SESSIONS -> SessionPrograms.Mark.values();
                                     case CONVERSIONS -> ConvertedTables.Mark.values();
                                     case AVAILABLE -> Votes.Mark.values();
+                                    case LOOKUPS -> Members.Mark.values();
                                     case DROPS -> ClearedBins.Mark.values();
                                     case LOCKS -> KeptLocks.Mark.values();
                                     case FRESH -> FreshCounters.Mark.values();

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShortStatementsTest extends SimulatedSqlCases {
     private static final String[] SCHEMA = {
         "create table t (id int primary key, n int check (n >= 0), email text unique, twice int generated always as (n * 2) stored)",
+        "create index on t (n)",
         "create table child (id int primary key, parent int references t on delete cascade)",
         "create table late (id int primary key, parent int references t deferrable initially deferred)",
         "create table log (what text, at timestamptz default now())",
@@ -35,6 +36,12 @@ class ShortStatementsTest extends SimulatedSqlCases {
             loop select n, twice from t where id = 1
             loop select n from t where id = 99
             loop select id from t where email = 'b'
+            loop select n from t where email = 'b'
+            loop select email from t where n = 20
+            loop select email from t where n = 99
+            loop select email from t where id >= 1 order by id limit 1
+            loop update t set n = n where n = 20 returning email
+            thread select 1 / (id - 2), email from t where n = 20
             loop select id, n + 1 from t where id in (1, 2, 3) order by n desc limit 5
             loop update t set n = n + 1 where id = 1 returning n, twice
             loop update t set n = 0 where id = 99
@@ -68,6 +75,9 @@ class ShortStatementsTest extends SimulatedSqlCases {
             loop insert into log values ('two')
             loop update t set n = n + 1 where id = 1
             loop insert into child values (8, 1)
+            loop select email from t where n = 12
+            loop select email from t where n = 11
+            loop select n from t where email = 'a'
             loop select n from t where id = 1
             thread savepoint s
             thread insert into t values (1, 1)
@@ -202,8 +212,7 @@ class ShortStatementsTest extends SimulatedSqlCases {
                 "insert into log values ('a')",
                 "commit");
         assertThat(requestsOf("begin")).isEmpty();
-        assertThat(requestsOf("update t set n = 2 where id = 1"))
-                .containsExactlyInAnyOrder("read", "lock");
+        assertThat(requestsOf("update t set n = 2 where id = 1")).containsExactly("lock");
         assertThat(requestsOf("insert into log values ('b')")).isEmpty();
         assertThat(requestsOf("select n from t where id = 1")).isEmpty();
         assertThat(requestsOf("commit")).containsExactly("commit");

@@ -192,6 +192,8 @@ final class RequestRules {
     private void read(TableEntry table, TransactionQuery.Read read) {
         read.lock().ifPresent(lock -> requireOwn(lock.attempt()));
         read.staged().ifPresent(staged -> requireOwn(staged.attempt()));
+        // Only SQL sends these, which checks its own privileges.
+        if (read.extra().isPresent()) require(Grant.EVERYTHING);
         if (read.lock().filter(lock -> lock.mode().isExclusive()).isPresent()) {
             if (read.target() instanceof RowsToRead.Keys keys)
                 keys.keys().forEach(key -> require(WRITE, table, key));

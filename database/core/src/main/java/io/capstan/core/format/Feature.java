@@ -150,6 +150,9 @@ public enum Feature {
     LOCK_HANDOVER(14),
     /// The reads and the question to leaders by which a snapshot includes every earlier commit.
     FRESH_SNAPSHOTS(14),
+    /// Reads that also ask for related rows or for tickets, and the tickets in the counter of a
+    /// sequence.
+    READ_EXTRAS(14),
     /// The commit that deletes a range of rows, and its record in a shard.
     CLEARED_RANGES(14),
     /// The row by which schema changes of SQL's tables run side by side. An older node would not

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.HeldLocks;
 import io.capstan.core.transaction.LockRequest;
+import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.StagedRead;
@@ -18,8 +19,17 @@ public sealed interface TransactionQuery extends Query {
             RowsToRead target,
             ReadTime time,
             Optional<LockRequest> lock,
-            Optional<StagedRead> staged)
+            Optional<StagedRead> staged,
+            Optional<ReadExtra> extra)
             implements TransactionQuery {
+        public Read(
+                RowsToRead target,
+                ReadTime time,
+                Optional<LockRequest> lock,
+                Optional<StagedRead> staged) {
+            this(target, time, lock, staged, Optional.empty());
+        }
+
         public Read(RowsToRead target, ReadTime time, Optional<LockRequest> lock) {
             this(target, time, lock, Optional.empty());
         }
@@ -34,6 +44,7 @@ public sealed interface TransactionQuery extends Query {
                     + ", lock="
                     + lock
                     + staged.map(own -> ", " + own).orElse("")
+                    + extra.map(more -> ", " + more).orElse("")
                     + "]";
         }
     }

@@ -9,6 +9,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitVote;
 import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.TransactionActivity;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,8 @@ public sealed interface TransactionResult extends Result {
             List<Bytes> skipped,
             boolean changed,
             List<ShardPosition> positions,
-            boolean isTableFresh)
+            boolean isTableFresh,
+            Optional<ReadExtra.Answer> extra)
             implements TransactionResult {
         public RowsRead {
             rows = List.copyOf(rows);
@@ -46,7 +48,7 @@ public sealed interface TransactionResult extends Result {
                 List<Bytes> skipped,
                 boolean changed,
                 List<ShardPosition> positions) {
-            this(rows, page, unread, skipped, changed, positions, false);
+            this(rows, page, unread, skipped, changed, positions, false, Optional.empty());
         }
 
         /// As in the golden files of earlier releases.
@@ -64,6 +66,7 @@ public sealed interface TransactionResult extends Result {
                     + changed
                     + ", positions="
                     + positions
+                    + extra.map(more -> ", " + more).orElse("")
                     + (isTableFresh ? ", isTableFresh]" : "]");
         }
     }

@@ -57,7 +57,8 @@ public final class RowExpiries {
                     read.skipped(),
                     read.changed(),
                     read.positions(),
-                    read.isTableFresh());
+                    read.isTableFresh(),
+                    read.extra());
         return result;
     }
 }

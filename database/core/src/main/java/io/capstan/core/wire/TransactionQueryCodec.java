@@ -30,6 +30,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     private static final int PASS_QUEUE = 21;
     private static final int HAND_OVER_LOCKS = 22;
     private static final int FIND_FRESH_TIME = 25;
+    private static final int READ_WITH_EXTRA = 30;
 
     private static final Codec<String> NAME =
             Codec.of((name, out) -> out.text(name), WireReader::text);
@@ -95,11 +96,16 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     public void write(TransactionQuery value, WireWriter out) {
         switch (value) {
             case TransactionQuery.Read read -> {
-                out.u8(read.staged().isEmpty() ? READ : READ_STAGED);
+                out.u8(
+                        read.extra().isPresent()
+                                ? READ_WITH_EXTRA
+                                : read.staged().isEmpty() ? READ : READ_STAGED);
                 RowsToReadCodec.INSTANCE.write(read.target(), out);
                 READ_TIME.write(read.time(), out);
                 OPTIONAL_LOCK.write(read.lock(), out);
+                if (read.extra().isPresent()) out.bool(read.staged().isPresent());
                 read.staged().ifPresent(staged -> StagingCodecs.READ.write(staged, out));
+                read.extra().ifPresent(extra -> ReadExtraCodecs.write(extra, out));
             }
             case TransactionQuery.RenewLocks renew -> {
                 out.u8(RENEW_LOCKS);
@@ -142,14 +148,17 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     public TransactionQuery read(WireReader in) {
         int kind = in.u8();
         return switch (kind) {
-            case READ, READ_STAGED ->
+            case READ, READ_STAGED, READ_WITH_EXTRA ->
                     new TransactionQuery.Read(
                             RowsToReadCodec.INSTANCE.read(in),
                             READ_TIME.read(in),
                             OPTIONAL_LOCK.read(in),
-                            kind == READ
+                            kind == READ || (kind == READ_WITH_EXTRA && !in.bool())
                                     ? Optional.empty()
-                                    : Optional.of(StagingCodecs.READ.read(in)));
+                                    : Optional.of(StagingCodecs.READ.read(in)),
+                            kind == READ_WITH_EXTRA
+                                    ? Optional.of(ReadExtraCodecs.read(in))
+                                    : Optional.empty());
             case RENEW_LOCKS ->
                     new TransactionQuery.RenewLocks(
                             ATTEMPT.read(in), ListCodec.read(in, ATTEMPT), in.bool());

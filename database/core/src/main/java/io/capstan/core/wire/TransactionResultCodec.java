@@ -32,6 +32,7 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
     private static final int PART_READ = 10;
     private static final int FRESH_ROWS_READ = 20;
     private static final int FRESH_TIME = 21;
+    private static final int ROWS_WITH_EXTRA = 30;
 
     private static final Codec<TableId> TABLE =
             Codec.of((table, out) -> out.i64(table.value()), in -> new TableId(in.i64()));
@@ -79,13 +80,18 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
     public void write(TransactionResult value, WireWriter out) {
         switch (value) {
             case TransactionResult.RowsRead read -> {
-                out.u8(read.isTableFresh() ? FRESH_ROWS_READ : ROWS_READ);
+                out.u8(
+                        read.extra().isPresent()
+                                ? ROWS_WITH_EXTRA
+                                : read.isTableFresh() ? FRESH_ROWS_READ : ROWS_READ);
                 ListCodec.write(read.rows(), RowCodec.INSTANCE, out);
                 OPTIONAL_PAGE.write(read.page(), out);
                 ListCodec.write(read.unread(), BytesCodec.INSTANCE, out);
                 ListCodec.write(read.skipped(), BytesCodec.INSTANCE, out);
                 out.bool(read.changed());
                 ListCodec.write(read.positions(), POSITION, out);
+                if (read.extra().isPresent())
+                    ReadExtraCodecs.writeAnswer(read.extra().get(), out.bool(read.isTableFresh()));
             }
             case TransactionResult.FreshTime fresh -> {
                 ListCodec.write(fresh.tables(), TABLE, out.u8(FRESH_TIME));
@@ -134,7 +140,7 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
     public TransactionResult read(WireReader in) {
         int kind = in.u8();
         return switch (kind) {
-            case ROWS_READ, FRESH_ROWS_READ ->
+            case ROWS_READ, FRESH_ROWS_READ, ROWS_WITH_EXTRA ->
                     new TransactionResult.RowsRead(
                             ListCodec.read(in, RowCodec.INSTANCE),
                             OPTIONAL_PAGE.read(in),
@@ -142,7 +148,10 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
                             ListCodec.read(in, BytesCodec.INSTANCE),
                             in.bool(),
                             ListCodec.read(in, POSITION),
-                            kind == FRESH_ROWS_READ);
+                            kind == FRESH_ROWS_READ || (kind == ROWS_WITH_EXTRA && in.bool()),
+                            kind == ROWS_WITH_EXTRA
+                                    ? Optional.of(ReadExtraCodecs.readAnswer(in))
+                                    : Optional.empty());
             case FRESH_TIME ->
                     new TransactionResult.FreshTime(
                             ListCodec.read(in, TABLE), ListCodec.read(in, SHARD));

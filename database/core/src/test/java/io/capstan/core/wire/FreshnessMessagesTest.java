@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import java.util.List;
@@ -15,7 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The bytes of the requests and answers for fresh snapshots, which cluster version 14 adds.
+/// The bytes of the requests and answers for fresh snapshots and the extras of reads, which cluster
+/// version 14 adds.
 class FreshnessMessagesTest {
     @Test
     void theBytesOfRequestsStayTheSame() {
@@ -42,9 +45,49 @@ class FreshnessMessagesTest {
                                                 List.of(),
                                                 false,
                                                 List.of(),
-                                                true))
+                                                true,
+                                                Optional.empty()))
                                 .map(result -> hex(TransactionResultCodec.INSTANCE, result)))
                 .containsExactly("15010000000000000005010000000000000006", "14000000000000");
+    }
+
+    @Test
+    void theBytesOfExtrasStayTheSame() {
+        Bytes a = Bytes.utf8("a");
+        assertThat(
+                        Stream.of(
+                                        new ReadExtra.RelatedRows(List.of(a), a, a),
+                                        new ReadExtra.TakeTickets(3))
+                                .map(extra ->
+                                        new TransactionQuery.Read(
+                                                new RowsToRead.Keys(List.of()),
+                                                ReadTime.exactly(new HybridTime(7)),
+                                                Optional.empty(),
+                                                Optional.empty(),
+                                                Optional.of(extra)))
+                                .map(query -> hex(TransactionQueryCodec.INSTANCE, query)))
+                .containsExactly(
+                        "1e010000000000000000000700000101016101610161",
+                        "1e010000000000000000000700000203");
+        assertThat(
+                        Stream.of(
+                                        new ReadExtra.Rows(
+                                                List.of(new Row(a, a, new HybridTime(7)))),
+                                        new ReadExtra.Tickets(a, 7))
+                                .map(extra ->
+                                        new TransactionResult.RowsRead(
+                                                List.of(),
+                                                Optional.empty(),
+                                                List.of(),
+                                                List.of(),
+                                                false,
+                                                List.of(),
+                                                true,
+                                                Optional.of(extra)))
+                                .map(result -> hex(TransactionResultCodec.INSTANCE, result)))
+                .containsExactly(
+                        "1e000000000000010101016101610000000000000007000000000000000000",
+                        "1e000000000000010201610000000000000007");
     }
 
     private static TransactionQuery read(ReadTime.Choice choice) {

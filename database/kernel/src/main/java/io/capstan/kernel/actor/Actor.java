@@ -1,5 +1,6 @@
 package io.capstan.kernel.actor;
 
+import io.capstan.core.Bytes;
 import io.capstan.kernel.time.CurrentTime;
 
 /// A deterministic state machine with one owner, run by one thread at a time. Everything it knows
@@ -14,6 +15,11 @@ public interface Actor<M extends Message> {
     default void afterInputs(CurrentTime now, Outbox<M> out) {}
 
     ActorStatus status();
+
+    /// False only at a leader whose log surely has no write of this key after `index`.
+    default boolean mayWriteAfter(long index, Bytes key) {
+        return true;
+    }
 
     /// Cheap checks of the invariants that hold between steps; throws
     /// [io.capstan.core.Invariant.Violation]. The simulator calls it after every step.

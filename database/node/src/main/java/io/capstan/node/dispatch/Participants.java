@@ -1,5 +1,6 @@
 package io.capstan.node.dispatch;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
@@ -183,6 +184,11 @@ public final class Participants implements HostPart {
         @Override
         public ShardPrograms programs() {
             return slot.programs;
+        }
+
+        @Override
+        public boolean mayHaveUnappliedWrite(Bytes key) {
+            return slot.actor.actor.mayWriteAfter(slot.store.appliedIndex(), key);
         }
 
         @Override

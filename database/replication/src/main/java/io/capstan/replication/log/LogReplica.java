@@ -372,6 +372,12 @@ public abstract class LogReplica<M extends TermMessage> implements Replica<TermM
     // ------------------------------------------------------------------ status and invariants
 
     @Override
+    public boolean mayWriteAfter(long index, Bytes key) {
+        return !(state.role instanceof Leader)
+                || TimestampReads.lastWrite(state, index, 1, key::equals) > index;
+    }
+
+    @Override
     public ActorStatus status() {
         return new ActorStatus(
                 reportedRole(),

@@ -6,12 +6,14 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.RowsToRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Serves reads that name their time. Such a read needs every entry with a timestamp up to that
 /// time, and the certainty that no further one will get such a timestamp, under any leader.
@@ -69,14 +71,28 @@ final class TimestampReads {
     }
 
     private long lastIndexThatMayWrite(RowsToRead target) {
+        return switch (target) {
+            case RowsToRead.Keys(List<Bytes> keys) ->
+                    lastWrite(state, state.commit, keys.size(), keys::contains);
+            case RowsToRead.Page page -> lastWrite(state, state.commit, 1, page.keys()::contains);
+            case RowsToRead.Part _, RowsToRead.Recheck _ -> state.log.lastIndex();
+        };
+    }
+
+    /// The last entry after `floor` that may write one of the keys, or else `floor`. A test of a
+    /// key costs so many `comparisons`.
+    static long lastWrite(LogState state, long floor, int comparisons, Predicate<Bytes> keys) {
         long index = state.log.lastIndex();
-        if (!(target instanceof RowsToRead.Keys(List<Bytes> keys))) return index;
-        for (int comparisons = 0; index > state.commit; index--) {
+        for (int spent = 0; index > floor; index--) {
             Command command = state.log.proposedAt(index);
-            if (command == null || command instanceof Command.Program) return index;
-            comparisons += 1 + command.writes().size() * keys.size();
-            if (comparisons > MAX_COMPARISONS) return index;
-            for (Mutation write : command.writes()) if (keys.contains(write.key())) return index;
+            if (command == null
+                    || command instanceof Command.Program
+                    || command instanceof TransactionCommand.Stage
+                    || (command instanceof TransactionCommand.Commit commit
+                            && commit.clearsUntil().isPresent())) return index;
+            spent += 1 + command.writes().size() * comparisons;
+            if (spent > MAX_COMPARISONS) return index;
+            for (Mutation write : command.writes()) if (keys.test(write.key())) return index;
         }
         return index;
     }

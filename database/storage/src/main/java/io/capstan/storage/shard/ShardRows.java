@@ -255,9 +255,22 @@ public final class ShardRows {
     /// Caches those of the rows that the store has in memory. Returns the job that fetches the
     /// others, which must be run.
     public Optional<Readers.Job> fetch(List<Bytes> keys) {
+        List<Bytes> onDisk = cacheFromMemory(keys);
+        return onDisk.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new RowFetch(store.snapshot(), span.section(), onDisk));
+    }
+
+    /// False if reading the row would wait for the disk.
+    public boolean isInMemory(Bytes key) {
+        return cacheFromMemory(List.of(key)).isEmpty();
+    }
+
+    /// Returns the routing keys of the other rows.
+    private List<Bytes> cacheFromMemory(List<Bytes> keys) {
         KvStore.View inMemory = store.inMemory().orElse(null);
         if (inMemory == null || mergesConcurrentWrites || !stagedCommits.isEmpty())
-            return Optional.empty();
+            return List.of();
         List<Bytes> onDisk = new ArrayList<>(0);
         for (Bytes key : keys) {
             Bytes routingKey = partitioning.routingKey(key);
@@ -268,9 +281,7 @@ public final class ShardRows {
                 onDisk.add(routingKey);
             }
         }
-        return onDisk.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new RowFetch(store.snapshot(), span.section(), onDisk));
+        return onDisk;
     }
 
     /// The newest rows of a range table, for a program that runs on the host's loop at this time.

@@ -18,12 +18,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// One read of a transaction: chooses its time, asks the shards, and merges their answers.
 ///
 /// Without locks it asks all shards at once, for the same time. With locks it asks one after the
 /// other, and stops at the first that makes it wait.
+///
+/// Only the answer of a single shard keeps its extra, which belongs to that shard's time.
 ///
 /// Invariants
 /// 1. The client is answered once.
@@ -41,6 +44,7 @@ final class MultiShardRead {
     private final List<Bytes> skipped = new ArrayList<>();
     private final List<TransactionResult.ShardPosition> positions = new ArrayList<>();
     private HybridTime newest = HybridTime.ZERO;
+
     private long bytes;
     private int unanswered;
     private boolean changed;
@@ -102,7 +106,8 @@ final class MultiShardRead {
         calls.read(
                 request,
                 next.getKey(),
-                new TransactionQuery.Read(next.getValue(), time, read.lock(), read.staged()),
+                new TransactionQuery.Read(
+                        next.getValue(), time, read.lock(), read.staged(), read.extra()),
                 this::answered);
     }
 
@@ -141,7 +146,14 @@ final class MultiShardRead {
             reply(
                     done,
                     new TransactionResult.RowsRead(
-                            rows, part.page(), unread, skipped, changed, positions, isTableFresh));
+                            rows,
+                            part.page(),
+                            unread,
+                            skipped,
+                            changed,
+                            positions,
+                            isTableFresh,
+                            positions.size() == 1 ? part.extra() : Optional.empty()));
         else if (!unasked.isEmpty()) askNext();
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.transaction.participant;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
@@ -34,6 +35,9 @@ public interface ParticipantContext {
 
     /// The earliest time whose versions the replica certainly still has.
     HybridTime oldestReadableTime();
+
+    /// False only at a leader that has applied all writes of this key in its log.
+    boolean mayHaveUnappliedWrite(Bytes key);
 
     /// Passes the request to the replication protocol.
     void submit(Request request);

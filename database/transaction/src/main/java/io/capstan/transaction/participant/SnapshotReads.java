@@ -40,10 +40,12 @@ import java.util.TreeSet;
 final class SnapshotReads {
     private final ParticipantContext context;
     private final PreparedWaiters waiters;
+    private final ReadExtras extras;
 
     SnapshotReads(ParticipantContext context, PreparedWaiters waiters) {
         this.context = context;
         this.waiters = waiters;
+        extras = new ReadExtras(context);
     }
 
     /// Why this shard cannot answer the read; empty if it can.
@@ -279,10 +281,19 @@ final class SnapshotReads {
                     List.of(
                             new TransactionResult.ShardPosition(
                                     context.store().shard(), context.position()));
+            HybridTime stamp = isUncertain() && !changed ? snapshot : time;
             return context.done(
                     new TransactionResult.RowsRead(
-                            rows, page, unread, skipped, changed, here, isTableFresh()),
-                    isUncertain() && !changed ? snapshot : time);
+                            rows,
+                            page,
+                            unread,
+                            skipped,
+                            changed,
+                            here,
+                            isTableFresh(),
+                            read.extra()
+                                    .flatMap(extra -> extras.answer(extra, target, rows, stamp))),
+                    stamp);
         }
 
         private boolean isTableFresh() {

@@ -20,6 +20,7 @@ import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.WaitPolicy;
@@ -93,6 +94,19 @@ public final class Transaction implements AutoCloseable {
     public CompletionStage<Map<Bytes, Row>> getAndTryLockAsync(
             Table table, List<Bytes> keys, Bytes toLock, LockMode mode) {
         return port.start(() -> core.getAndTryLock(table.entry(), keys, toLock, mode));
+    }
+
+    /// See [TransactionCore#readAhead].
+    @Internal
+    public void readAhead(ReadExtra.RelatedRows related) {
+        port.run(() -> core.readAhead(related));
+    }
+
+    /// See [TransactionCore#takeTickets].
+    @Internal
+    public CompletionStage<TransactionResult.RowsRead> takeTicketsAsync(
+            Table table, Bytes key, int count) {
+        return port.start(() -> core.takeTickets(table.entry(), key, count));
     }
 
     /// See [TransactionCore#clearUntil].

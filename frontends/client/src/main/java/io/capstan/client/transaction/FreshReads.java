@@ -137,8 +137,17 @@ final class FreshReads {
     }
 
     private Promise<Outcome.Done> send(TableId table, RowsToRead target, ReadTime time) {
-        return requests.read(table, new TransactionQuery.Read(target, time, Optional.empty()))
-                .map(reads::done);
+        Outcome.Done known = reads.ahead.answer(table, target, time);
+        if (known != null) return Promise.of(known);
+        return requests.read(
+                        table,
+                        new TransactionQuery.Read(
+                                target,
+                                time,
+                                Optional.empty(),
+                                Optional.empty(),
+                                reads.ahead.wanted))
+                .map(outcome -> reads.ahead.keep(table, time, reads.done(outcome)));
     }
 
     /// A settled snapshot moves only for a table that was not known when the leaders were asked.

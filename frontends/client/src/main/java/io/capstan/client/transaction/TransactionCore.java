@@ -18,6 +18,7 @@ import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.WaitPolicy;
@@ -204,6 +205,16 @@ public final class TransactionCore {
         requests.onlyHoldsLocks = true;
     }
 
+    /// Lets the next step bring these rows along, so that reading them needs no request.
+    public void readAhead(ReadExtra.RelatedRows related) {
+        reads.ahead.wanted = Optional.of(related);
+    }
+
+    /// The newest committed row of the key, with [tickets][ReadExtra.TakeTickets].
+    public Promise<TransactionResult.RowsRead> takeTickets(TableEntry entry, Bytes key, int count) {
+        return step(() -> reads.takeTickets(entry.id(), key, count));
+    }
+
     /// The rows of those keys that have one.
     public Promise<Map<Bytes, Row>> get(TableEntry entry, Collection<Bytes> keys) {
         return readStep(
@@ -261,6 +272,10 @@ public final class TransactionCore {
                 () -> {
                     requireWritable();
                     TableBuffer table = buffer.of(entry);
+                    if (reads.ahead.wanted.isPresent() && !reads.hasSnapshot())
+                        return reads.tryLockFirst(table, toLock, mode)
+                                .then(unused -> reads.fetch(table, keys, Optional.empty()))
+                                .map(LockedRows::rows);
                     return reads.fetch(table, keys, Optional.empty())
                             .together(Promise.from(() -> reads.tryLock(table, toLock, mode)))
                             .map(LockedRows::rows);
@@ -544,17 +559,22 @@ public final class TransactionCore {
             Promise.from(step)
                     .whenDone(
                             value -> {
-                                busy = false;
+                                endStep();
                                 result.complete(value);
                             },
                             failure -> {
-                                busy = false;
+                                endStep();
                                 if (failure instanceof TransactionFailure known) failed(known);
                                 else end(alreadyEnded("has ended with an internal error"));
                                 result.fail(failure);
                             });
             return result;
         });
+    }
+
+    private void endStep() {
+        busy = false;
+        reads.ahead.wanted = Optional.empty();
     }
 
     /// Ends the transaction if it cannot go on after this failure.

@@ -13,6 +13,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
+import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionId;
@@ -100,6 +101,17 @@ final class TransactionLocks {
             LockMode mode,
             WaitPolicy policy,
             HybridTime snapshot) {
+        return lock(table, target, time, mode, policy, snapshot, Optional.empty());
+    }
+
+    Promise<Outcome> lock(
+            TableId table,
+            RowsToRead target,
+            ReadTime time,
+            LockMode mode,
+            WaitPolicy policy,
+            HybridTime snapshot,
+            Optional<ReadExtra> extra) {
         pollMillis = shards.isEmpty() ? MAX_POLL_MILLIS : FIRST_POLL_MILLIS;
         return Promise.repeat(() ->
                 requests.read(
@@ -113,7 +125,9 @@ final class TransactionLocks {
                                                         mode,
                                                         policy,
                                                         pollMillis,
-                                                        snapshot))))
+                                                        snapshot)),
+                                        Optional.empty(),
+                                        extra))
                         .then(outcome -> answered(table, outcome)));
     }
 

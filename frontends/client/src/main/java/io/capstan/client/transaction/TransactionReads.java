@@ -16,6 +16,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionLimits;
@@ -62,6 +63,7 @@ final class TransactionReads {
 
     final SnapshotInUse inUse = new SnapshotInUse();
     final FreshReads fresh;
+    final RowsReadAhead ahead = new RowsReadAhead();
 
     /// Whether the program marks its statements. A lock then leaves their snapshot where it is.
     boolean hasStatements;
@@ -116,6 +118,7 @@ final class TransactionReads {
     }
 
     void beginStatement() {
+        ahead.forget();
         if (isReadCommitted() && options.staleness().isZero()) {
             snapshot = HybridTime.ZERO;
             fresh.uncertainty = new Uncertainty();
@@ -292,15 +295,37 @@ final class TransactionReads {
                         WaitPolicy.SKIP_LOCKED,
                         HybridTime.ZERO)
                 .map(outcome -> {
-                    RowsRead read = (RowsRead) done(outcome).result();
-                    if (!read.skipped().isEmpty() || !read.unread().isEmpty())
-                        return Nothing.NOTHING;
-                    Row row = read.rows().isEmpty() ? null : read.rows().getFirst();
-                    remember(table, key, row);
-                    buffer.lock(
-                            table, key, new TableBuffer.LockedRow(mode, Optional.ofNullable(row)));
+                    keepLock(table, key, mode, (RowsRead) done(outcome).result());
                     return Nothing.NOTHING;
                 });
+    }
+
+    /// The same as the read that chooses the snapshot.
+    Promise<RowsRead> tryLockFirst(TableBuffer table, Bytes key, LockMode mode) {
+        return read(
+                table,
+                new RowsToRead.Keys(List.of(key)),
+                Optional.of(new Locking(mode, WaitPolicy.SKIP_LOCKED)),
+                read -> keepLock(table, key, mode, read));
+    }
+
+    private void keepLock(TableBuffer table, Bytes key, LockMode mode, RowsRead read) {
+        if (!read.skipped().isEmpty() || !read.unread().isEmpty()) return;
+        Row row = read.rows().isEmpty() ? null : read.rows().getFirst();
+        remember(table, key, row);
+        buffer.lock(table, key, new TableBuffer.LockedRow(mode, Optional.ofNullable(row)));
+    }
+
+    /// It is no read of the transaction, and leaves the snapshot alone.
+    Promise<RowsRead> takeTickets(TableId table, Bytes key, int count) {
+        var query =
+                new TransactionQuery.Read(
+                        new RowsToRead.Keys(List.of(key)),
+                        ReadTime.atLeast(latestRead),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(new ReadExtra.TakeTickets(count)));
+        return requests.read(table, query).map(outcome -> (RowsRead) done(outcome).result());
     }
 
     /// One page of one shard. `isRequired`: the commit checks it at every isolation level.
@@ -350,8 +375,9 @@ final class TransactionReads {
                                         newest,
                                         locking.get().mode(),
                                         locking.get().policy(),
-                                        keepsStatementSnapshot() ? HybridTime.ZERO : snapshot)
-                                .map(this::done)
+                                        keepsStatementSnapshot() ? HybridTime.ZERO : snapshot,
+                                        ahead.wanted)
+                                .map(outcome -> ahead.keep(id, newest, done(outcome)))
                         : fresh.read(
                                 table.table,
                                 target,

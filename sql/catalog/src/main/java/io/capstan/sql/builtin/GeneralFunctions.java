@@ -31,6 +31,7 @@ final class GeneralFunctions {
         registry.volatileResult().scalar("setseed(float8) void", GeneralFunctions::setSeed);
         registry.volatileResult().scalar("gen_random_uuid() uuid", a -> randomUuid(a.context()));
         registry.batchable("random", "gen_random_uuid");
+        registry.replayableRandom("gen_random_uuid");
     }
 
     private static @Nullable String formatType(Arguments a) {

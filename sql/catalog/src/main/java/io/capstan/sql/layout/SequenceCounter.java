@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record SequenceCounter(long lastValue, boolean called) {
     private static final int FORMAT = 1;
     private static final int EPOCH_OFFSET = 2 + Long.BYTES;
+    static final int TICKETS_OFFSET = EPOCH_OFFSET + Long.BYTES;
 
     public static SequenceCounter decode(SequenceDefinition sequence, @Nullable Bytes stored) {
         if (stored == null) return new SequenceCounter(sequence.firstValue(), false);

@@ -69,6 +69,28 @@ public interface KvTransaction {
     /// One page, in key order if the keyspace is ordered.
     KvPage scan(KvScan scan);
 
+    /// [#scan] for a caller that can be suspended. Unless `rowPrefix` is empty, the page has index
+    /// entries, and the caller will read the rows whose keys are that prefix and an entry's value.
+    default KvPage readPage(KvScan scan, Bytes rowPrefix) {
+        return scan(scan);
+    }
+
+    /// [#getAll] for such entries of one index.
+    default List<@Nullable Bytes> getEntries(String keyspace, List<Bytes> keys, Bytes rowPrefix) {
+        return getAll(keyspace, keys);
+    }
+
+    /// Takes `count` tickets for the key, outside the transaction. Empty if the store has none.
+    default Optional<KvTickets> takeTickets(String keyspace, Bytes key, int count) {
+        return Optional.empty();
+    }
+
+    /// Makes a commit that writes fail with `SERIALIZATION` if the key has a row then. Only for a
+    /// store that suspends its callers. No round trip.
+    default void requireAbsent(String keyspace, Bytes key) {
+        throw Invariant.violation("keyspace %s needs a read before an insert", keyspace);
+    }
+
     /// Like [#scan], and the commit verifies the page at every isolation level, as it does under
     /// SERIALIZABLE. Foreign keys need this to prove that no row refers to a deleted key.
     KvPage scanVerified(KvScan scan);

@@ -13,6 +13,7 @@ import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvStaging;
+import io.capstan.sql.store.KvTickets;
 import io.capstan.sql.store.KvTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -198,6 +199,26 @@ final class TrackedTransaction implements KvTransaction {
     @Override
     public KvPage scan(KvScan scan) {
         return read(() -> store.scan(scan));
+    }
+
+    @Override
+    public KvPage readPage(KvScan scan, Bytes rowPrefix) {
+        return read(() -> store.readPage(scan, rowPrefix));
+    }
+
+    @Override
+    public List<@Nullable Bytes> getEntries(String keyspace, List<Bytes> keys, Bytes rowPrefix) {
+        return read(() -> store.getEntries(keyspace, keys, rowPrefix));
+    }
+
+    @Override
+    public Optional<KvTickets> takeTickets(String keyspace, Bytes key, int count) {
+        return store.takeTickets(keyspace, key, count);
+    }
+
+    @Override
+    public void requireAbsent(String keyspace, Bytes key) {
+        store.requireAbsent(keyspace, key);
     }
 
     @Override

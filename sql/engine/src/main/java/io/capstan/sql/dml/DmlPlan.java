@@ -115,6 +115,11 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
         return false;
     }
 
+    /// Whether it is an INSERT for which every duplicate is an error.
+    default boolean onlyInserts() {
+        return false;
+    }
+
     /// The table, if this is a plain INSERT of VALUES whose rows concern nothing but that table.
     default @Nullable WritableTable independentTarget() {
         return null;

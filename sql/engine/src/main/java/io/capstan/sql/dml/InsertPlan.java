@@ -151,6 +151,11 @@ final class InsertPlan implements DmlPlan {
     }
 
     @Override
+    public boolean onlyInserts() {
+        return onlyInserts;
+    }
+
+    @Override
     public int needsKeysIn() {
         return onConflict == null ? destination.relation().base().oid() : 0;
     }

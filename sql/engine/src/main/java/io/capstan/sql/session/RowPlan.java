@@ -132,6 +132,10 @@ final class RowPlan implements Plan {
         return body instanceof Writing && !bound.locksRows();
     }
 
+    boolean onlyInserts() {
+        return body instanceof Writing(DmlPlan plan) && plan.onlyInserts();
+    }
+
     /// Whether all its nodes and functions declare that a [ShortRun] may repeat them.
     boolean isReplayable() {
         return isReplayable;

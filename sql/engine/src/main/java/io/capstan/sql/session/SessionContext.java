@@ -20,6 +20,7 @@ import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.RowPolicies;
 import io.capstan.sql.relation.TableStatistics;
+import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
@@ -68,6 +69,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private final StatementDeadline deadline;
     private final TransactionState state;
     private final Sequences sequences;
+    private final DrawnValues drawn;
     private final RowIds rowIds;
     private final SessionValues values;
     private final SessionAccess access;
@@ -124,6 +126,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
                                 database, environment, deadline.client(), sessionBits),
                         new PendingRoles(roles, this));
         this.sequences = new Sequences(database, blocks);
+        this.drawn = new DrawnValues(deadline);
         this.accounting = new MemoryAccounting(environment.memory(), state);
         database.temporary()
                 .chargeTo(
@@ -480,6 +483,21 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     public Sequences sequences() {
         deadline.requireThread(); // no rollback returns a value
         return sequences;
+    }
+
+    @Override
+    public long nextValue(int sequenceOid) {
+        SqlCatalog catalog = names().catalog();
+        SequenceDefinition sequence = catalog.sequence(sequenceOid);
+        long value =
+                drawn.next(
+                        new DrawnValues.Source(sequenceOid, catalog.version()),
+                        () -> sequences.draw(sequence, transaction().store()));
+        return sequences.use(sequence, value);
+    }
+
+    DrawnValues drawn() {
+        return drawn;
     }
 
     @Override

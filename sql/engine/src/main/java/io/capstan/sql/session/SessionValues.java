@@ -129,7 +129,7 @@ final class SessionValues
 
     @Override
     public long randomLong() {
-        return environment.randomLong();
+        return context.drawn().next(DrawnValues.Source.RANDOM, environment::randomLong);
     }
 
     @Override

@@ -59,7 +59,7 @@ final class ShortRun {
             throw Suspension.NEEDS_THREAD;
         if (passes == 1)
             optimistic = commits() && plan.onlyWrites() && session.offers().mayBeOptimistic();
-        if (optimistic) begun.transaction().beOptimistic();
+        if (optimistic) begun.transaction().beOptimistic(plan.onlyInserts());
         StatementResult rows = plan.run(parameters);
         rows.bufferAll(MAX_RESULT_BYTES);
         if (rows.bufferedBytes() > MAX_RESULT_BYTES

@@ -77,6 +77,7 @@ final class StatementRunner {
         state.cursors().detachRunning(context.memoryLimitBytes());
         boolean first = state.started() == null;
         context.routineNotices().beginStatement();
+        context.drawn().beginStatement();
         DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
         long cursors = state.cursors().savepoint();
         state.advisoryLocks().beginStatement();
@@ -90,6 +91,7 @@ final class StatementRunner {
     /// Undoes what a suspended statement has done, except for its reads and locks.
     void rewind(Begun begun) {
         begun.transaction().rewind(begun.before());
+        context.drawn().rewind();
         state.cursors().rollbackTo(begun.cursors());
         state.deferredChecks().rollbackTo(begun.checks());
         context.beginAttempt(true);
@@ -141,6 +143,7 @@ final class StatementRunner {
             if (attempt > 1 || restarts > 0) {
                 state.cursors().rollbackTo(begun.cursors());
                 state.advisoryLocks().undoStatement();
+                context.drawn().rewind();
                 transaction = state.start(begun.mode());
                 before = transaction.beginStatement(state.isInBlock());
                 transaction.allowRestart(!wasStale && attempt < MAX_ATTEMPTS);

@@ -36,8 +36,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the rows of a stored table. A secondary index costs one more round trip per page, which
-/// fetches the rows that the entries point to, unless the entries have all wanted columns.
+/// Reads the rows of a stored table. After each page of a secondary index it fetches the rows that
+/// the entries point to, unless the entries have all wanted columns. That costs a round trip if the
+/// rows have not come with the page.
 record StoredTableReader(
         StoredTable table,
         RowStore store,
@@ -55,7 +56,7 @@ record StoredTableReader(
 
     @Override
     public ScanPages pages(Index index, List<IndexRange> ranges, BitSet columns, int expectedRows) {
-        RangeScan scan = entries(index, ranges, expectedRows);
+        RangeScan scan = entries(index, ranges, columns, expectedRows);
         return program ->
                 switch (nextCharged(scan, index.primary() ? program : () -> ScanProgram.NONE)) {
                     case null -> null;
@@ -66,7 +67,8 @@ record StoredTableReader(
     }
 
     /// The entries of an index, or the rows if it is the primary one.
-    private RangeScan entries(Index index, List<IndexRange> ranges, int expectedRows) {
+    private RangeScan entries(
+            Index index, List<IndexRange> ranges, BitSet columns, int expectedRows) {
         List<KeyRange> keys = new ArrayList<>();
         for (IndexRange range : ranges) {
             KeyFormat.Span span =
@@ -80,7 +82,7 @@ record StoredTableReader(
         int openParts =
                 Math.clamp(memory.freeBytes() / FREE_BYTES_PER_PART, 1, RangeScan.MAX_OPEN_PARTS);
         return new RangeScan(
-                store,
+                store.forPlan(!index.primary() && !table.covers(index, columns)),
                 new RangeScan.Request(
                         table.keyspaceOf(index.primary()),
                         KeyRanges.union(keys),
@@ -298,7 +300,8 @@ record StoredTableReader(
     /// The empty key stands for a missing entry.
     private List<Bytes> findRowKeys(KeyFormat index, List<Object[]> keys) {
         List<Bytes> rowKeys = new ArrayList<>();
-        for (Bytes entry : readPossible(keys.stream().map(index::key).toList(), store::getAll)) {
+        for (Bytes entry :
+                readPossible(keys.stream().map(index::key).toList(), store::getEntries)) {
             rowKeys.add(entry == null ? Bytes.EMPTY : table.rowKey(entry));
         }
         return rowKeys;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.layout.SequenceCounter;
+import io.capstan.sql.layout.TicketRange;
 import io.capstan.sql.session.TestDatabase;
 import org.junit.jupiter.api.Test;
 
@@ -77,5 +78,14 @@ class SequenceBlocksTest {
         for (int restart = 0; restart < 20; restart++) node.connect().refreshNode();
 
         assertThat(node.connect().rows(INSERT)).containsExactly("15");
+    }
+
+    @Test
+    void theBytesOfACounterWithTicketsStayTheSame() {
+        var range = new TicketRange(Bytes.utf8("s"), 1, 2, 3, 5, 4);
+        assertThat(range.encode().hex())
+                .isEqualTo(
+                        "01000000000000000401000000000000000001730000000000000001000000000000000200000000000000030000000000000005");
+        assertThat(TicketRange.in(range.encode(), range.series())).isEqualTo(range);
     }
 }

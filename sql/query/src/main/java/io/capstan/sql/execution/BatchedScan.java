@@ -62,6 +62,11 @@ public record BatchedScan(
     }
 
     @Override
+    public boolean isReplayable() {
+        return single.isReplayable() && ranges.isReplayable() && match.isReplayable();
+    }
+
+    @Override
     public ExplainDescription describe() {
         return single.describe();
     }

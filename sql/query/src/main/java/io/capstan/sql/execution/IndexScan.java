@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.relation.ScanPages;
@@ -89,6 +90,13 @@ public record IndexScan(
         }
         Object value = bound.value().evaluate(execution);
         return value == null ? null : new IndexRange.Bound(value, bound.inclusive());
+    }
+
+    /// A scan that is longer than its first page goes on in a thread, and a backward one has no
+    /// such page.
+    @Override
+    public boolean isReplayable() {
+        return !index.backward() && Replay.allowsAll(conditions);
     }
 
     @Override

@@ -94,6 +94,12 @@ public final class FunctionRegistry {
                         : each);
     }
 
+    /// The same for a function that is volatile only by [FunctionContext#randomLong], whose numbers
+    /// a statement gets again in each pass.
+    public void replayableRandom(String name) {
+        definitions.replaceAll(each -> each.name().equals(name) ? each.asReplayable() : each);
+    }
+
     /// Gives all overloads of a function that exist so far a second name.
     public void alias(String alias, String name) {
         for (FunctionDefinition original : List.copyOf(definitions)) {

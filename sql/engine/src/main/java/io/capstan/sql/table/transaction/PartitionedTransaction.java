@@ -14,6 +14,7 @@ import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvStaging;
+import io.capstan.sql.store.KvTickets;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
 import java.util.Optional;
@@ -109,6 +110,31 @@ final class PartitionedTransaction implements KvTransaction {
     @Override
     public KvPendingPart startScan(String keyspace, RowsToRead.Part part) {
         return store.startScan(keyspace, part);
+    }
+
+    /// A page of a directory table takes several reads, which only a thread can make.
+    @Override
+    public KvPage readPage(KvScan scan, Bytes rowPrefix) {
+        return KeyspaceNames.isDirectory(scan.keyspace())
+                ? scan(scan)
+                : store.readPage(scan, rowPrefix);
+    }
+
+    @Override
+    public List<@Nullable Bytes> getEntries(String keyspace, List<Bytes> keys, Bytes rowPrefix) {
+        return KeyspaceNames.isDirectory(keyspace)
+                ? getAll(keyspace, keys)
+                : store.getEntries(keyspace, keys, rowPrefix);
+    }
+
+    @Override
+    public Optional<KvTickets> takeTickets(String keyspace, Bytes key, int count) {
+        return store.takeTickets(keyspace, key, count);
+    }
+
+    @Override
+    public void requireAbsent(String keyspace, Bytes key) {
+        store.requireAbsent(keyspace, PartitionedKeys.stored(keyspace, key));
     }
 
     @Override

@@ -13,6 +13,17 @@ import org.jspecify.annotations.Nullable;
 public interface RowStore extends WriteTarget, ScanSource {
     List<@Nullable Bytes> getAll(List<Bytes> keys);
 
+    /// [#getAll] for index entries whose rows the caller will read next.
+    default List<@Nullable Bytes> getEntries(List<Bytes> keys) {
+        return getAll(keys);
+    }
+
+    /// For the scans of a plan, which may run on the event loop. With `readsRows`, they read index
+    /// entries whose rows the caller will read next.
+    default ScanSource forPlan(boolean readsRows) {
+        return this;
+    }
+
     /// Which of these unique keys count as duplicates without being locked. It waits for those who
     /// are removing one.
     default BitSet areTaken(List<Bytes> keys) {

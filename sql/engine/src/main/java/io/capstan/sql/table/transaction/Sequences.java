@@ -12,14 +12,16 @@ import io.capstan.sql.store.KvTransaction;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// The sequences as one session uses them. Values are reserved in separate transactions, so a
 /// rollback never returns a value and sessions do not wait for each other's commits.
 ///
-/// Every reservation waits for a commit, which the sessions of a node share. A statement that needs
-/// many values therefore reserves growing blocks, and returns the unused rest at its end unless
-/// another session has reserved since. [LocalSequences] take their values from the node instead.
+/// A single value comes from [SequenceTickets]. Every other reservation waits for a commit, which
+/// the sessions of a node share. A statement that needs many values therefore reserves growing
+/// blocks, and returns the unused rest at its end unless another session has reserved since.
+/// [LocalSequences] take their values from the node instead.
 public final class Sequences {
     private static final int GROWTH = 32;
     private static final int MAX_STATEMENT_BLOCK = 8192;
@@ -38,6 +40,7 @@ public final class Sequences {
 
     private final Database database;
     private final SequenceBlocks ofNode;
+    private final SequenceTickets tickets;
     private final Map<Integer, Block> reserved = new LinkedHashMap<>();
     private final Map<Integer, Long> blockSizeInStatement = new LinkedHashMap<>();
     private final Map<Integer, Long> currentValues = new LinkedHashMap<>();
@@ -46,6 +49,7 @@ public final class Sequences {
     public Sequences(Database database, SequenceBlocks ofNode) {
         this.ofNode = ofNode;
         this.database = database;
+        tickets = new SequenceTickets(database);
     }
 
     /// Whether its values need no other node.
@@ -54,24 +58,34 @@ public final class Sequences {
     }
 
     public long nextValue(SequenceDefinition sequence) {
+        return use(sequence, draw(sequence, null));
+    }
+
+    /// The first half of [#nextValue]. With the statement's `open` transaction it can be suspended.
+    public long draw(SequenceDefinition sequence, @Nullable KvTransaction open) {
         boolean isLocal = isLocal(sequence);
-        // A suspended statement would run again with other values.
-        if (isLocal) database.waitLimit().requireThread();
-        long value = isLocal ? ofNode.nextValue(database, sequence) : nextOfSession(sequence);
+        if (isLocal || SchemaDefinition.isTemporary(sequence.oid()))
+            database.waitLimit().requireThread();
+        return isLocal ? ofNode.nextValue(database, sequence) : nextOfSession(sequence, open);
+    }
+
+    /// Makes the value that of `currval`, and returns it.
+    public long use(SequenceDefinition sequence, long value) {
         currentValues.put(sequence.oid(), value);
         lastUsedOid = sequence.oid();
         return value;
     }
 
-    private long nextOfSession(SequenceDefinition sequence) {
+    private long nextOfSession(SequenceDefinition sequence, @Nullable KvTransaction open) {
         Block block = reserved.get(sequence.oid());
         if (block == null || block.count() == 0 || !block.sequence().equals(sequence)) {
             long size =
-                    blockSizeInStatement.merge(
-                            sequence.oid(),
-                            1L,
-                            (old, _) -> Math.min(old * GROWTH, MAX_STATEMENT_BLOCK));
-            block = reserve(sequence, Math.max(size, sequence.options().cache()));
+                    Math.clamp(
+                            blockSizeInStatement.getOrDefault(sequence.oid(), 0L) * GROWTH,
+                            1,
+                            MAX_STATEMENT_BLOCK);
+            block = reserve(sequence, Math.max(size, sequence.options().cache()), open);
+            blockSizeInStatement.put(sequence.oid(), size);
         }
         reserved.put(sequence.oid(), block.rest());
 
@@ -122,8 +136,11 @@ public final class Sequences {
     public SequenceCounter read(SequenceDefinition sequence) {
         if (SchemaDefinition.isTemporary(sequence.oid()))
             return database.temporary().counter(sequence);
-        return database.computeSeparately(separate ->
-                SequenceCounter.decode(sequence, separate.get(database.keyspace(), key(sequence))));
+        return tickets.used(
+                sequence,
+                database.computeSeparately(separate ->
+                                separate.getAll(database.keyspace(), List.of(key(sequence))))
+                        .getFirst());
     }
 
     /// The last reserved value of each sequence that has given out any, by oid.
@@ -137,7 +154,7 @@ public final class Sequences {
             SequenceCounter counter =
                     SchemaDefinition.isTemporary(sequences.get(i).oid())
                             ? read(sequences.get(i))
-                            : SequenceCounter.decode(sequences.get(i), stored.get(i));
+                            : tickets.used(sequences.get(i), stored.get(i));
             if (counter.called()) values.put(sequences.get(i).oid(), counter.lastValue());
         }
         return values;
@@ -150,6 +167,7 @@ public final class Sequences {
 
     /// Returns what the statement reserved beyond the `CACHE` of each sequence.
     public void endStatement() {
+        tickets.endStatement();
         blockSizeInStatement.forEach((oid, size) -> {
             Block unused = reserved.get(oid);
             if (unused == null
@@ -172,12 +190,16 @@ public final class Sequences {
         currentValues.clear();
     }
 
-    private Block reserve(SequenceDefinition sequence, long wanted) {
+    private Block reserve(SequenceDefinition sequence, long wanted, @Nullable KvTransaction open) {
         if (SchemaDefinition.isTemporary(sequence.oid())) {
             Block one = blockAfter(sequence, read(sequence), 1);
             database.temporary().setCounter(sequence, new SequenceCounter(one.first(), true));
             return one;
         }
+        OptionalLong single = wanted == 1 ? tickets.next(sequence, open) : OptionalLong.empty();
+        if (single.isPresent()) return new Block(sequence, single.getAsLong(), 1);
+        database.waitLimit().requireThread();
+        tickets.returnUnused(sequence);
         Bytes before =
                 database.getAndUpdate(
                         key(sequence),

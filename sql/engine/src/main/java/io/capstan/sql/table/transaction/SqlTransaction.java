@@ -331,9 +331,10 @@ public final class SqlTransaction {
     }
 
     /// For the only statement of a transaction: lets it read the rows that it would lock for
-    /// writing. The commit verifies those that it then writes, and waits for their holders.
-    public void beOptimistic() {
-        if (isolation == Isolation.READ_COMMITTED) skipped.beOptimistic();
+    /// writing. The commit verifies those that it then writes, and waits for their holders. A plain
+    /// INSERT does not even read its unique keys.
+    public void beOptimistic(boolean isPlainInsert) {
+        if (isolation == Isolation.READ_COMMITTED) skipped.beOptimistic(isPlainInsert);
     }
 
     /// From here on the statement takes its locks and makes its checks. Returns false if it has
@@ -489,10 +490,10 @@ public final class SqlTransaction {
 
     /// The store has the rows that it has locked, so reading them needs no more checks than
     /// locking.
-    List<@Nullable Bytes> getAll(TableDefinition table, List<Bytes> keys) {
+    List<@Nullable Bytes> getAll(TableDefinition table, List<Bytes> keys, Bytes rowPrefix) {
         String keyspace = table.storage().keyspace().name();
         if (!checks.trustsRows(table, keys, schema.committed()))
-            return read(table, reader -> reader.getAll(keyspace, keys));
+            return read(table, reader -> reader.getEntries(keyspace, keys, rowPrefix));
         needsNoCatalogRead = true;
         return store.getAll(keyspace, keys);
     }
@@ -718,6 +719,7 @@ public final class SqlTransaction {
     }
 
     private void commitRows() {
+        skipped.requireAtCommit(store);
         if (writesOrLocks()) tableLocks.fences().endWithCommit(store);
         List<TableVersionRow> expected = checks.expectAtCommit();
         try {

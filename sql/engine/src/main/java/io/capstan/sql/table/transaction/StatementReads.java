@@ -3,11 +3,14 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.WaitLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a statement has read and locked on the event loop, in order. When the statement is run
@@ -23,14 +26,18 @@ final class StatementReads {
 
     private static final long MAX_BYTES = 64 << 10;
 
-    private record Answer(
-            String keyspace, Bytes key, @Nullable RowLock lock, @Nullable Bytes value) {}
+    private sealed interface Step {}
+
+    private record Answer(String keyspace, Bytes key, @Nullable RowLock lock, @Nullable Bytes value)
+            implements Step {}
+
+    private record Page(KvScan scan, KvPage found) implements Step {}
 
     /// Stands where the statement took a new snapshot.
     private static final Answer NEW_SNAPSHOT = new Answer("", Bytes.EMPTY, null, null);
 
     private final WaitLimit limit;
-    private final List<Answer> answers = new ArrayList<>();
+    private final List<Step> answers = new ArrayList<>();
     private int position;
     private long bytes;
 
@@ -70,6 +77,22 @@ final class StatementReads {
         return values;
     }
 
+    KvPage page(KvScan scan, Supplier<KvPage> store) {
+        if (position < answers.size()) {
+            if (answers.get(position++) instanceof Page earlier && earlier.scan().equals(scan))
+                return earlier.found();
+            throw planChanged();
+        }
+        KvPage found = store.get();
+        if (!limit.maySuspend()) return found;
+        answers.add(new Page(scan, found));
+        position++;
+        for (KvPage.Entry entry : found.entries())
+            bytes += entry.key().length() + entry.value().length();
+        if (bytes > MAX_BYTES) limit.requireThread();
+        return found;
+    }
+
     /// Returns false if an earlier pass has taken this snapshot already.
     boolean takesNewSnapshot() {
         if (position < answers.size()) {
@@ -89,11 +112,15 @@ final class StatementReads {
 
     /// A pass that asks for something else starts the statement anew, as a changed schema does.
     private @Nullable Bytes repeat(String keyspace, Bytes key, @Nullable RowLock lock) {
-        Answer earlier = answers.get(position++);
-        if (earlier.key().equals(key)
+        if (answers.get(position++) instanceof Answer earlier
+                && earlier.key().equals(key)
                 && earlier.keyspace().equals(keyspace)
                 && Objects.equals(earlier.lock(), lock)) return earlier.value();
-        throw new KvException(
+        throw planChanged();
+    }
+
+    private static KvException planChanged() {
+        return new KvException(
                 KvException.Kind.EXPECTATION_FAILED, "the statement's plan has changed");
     }
 }

@@ -11,6 +11,7 @@ import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.ScanSource;
 import io.capstan.sql.store.Suspension;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -28,7 +29,24 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
         if (keys.isEmpty()) return new ArrayList<>();
         return transaction
                 .reads()
-                .get(keyspace(), keys, null, rest -> transaction.getAll(table, rest));
+                .get(keyspace(), keys, null, rest -> transaction.getAll(table, rest, Bytes.EMPTY));
+    }
+
+    @Override
+    public List<@Nullable Bytes> getEntries(List<Bytes> keys) {
+        if (keys.isEmpty()) return new ArrayList<>();
+        return transaction
+                .reads()
+                .get(keyspace(), keys, null, rest -> transaction.getAll(table, rest, rowPrefix()));
+    }
+
+    @Override
+    public ScanSource forPlan(boolean readsRows) {
+        return new PlannedScans(this, readsRows ? rowPrefix() : Bytes.EMPTY);
+    }
+
+    private Bytes rowPrefix() {
+        return StorageKeys.prefix(table.storage().id());
     }
 
     @Override
@@ -66,12 +84,15 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public List<@Nullable Bytes> lockForWrite(List<Bytes> keys) {
-        return lockNewest(keys, RowLock.FOR_WRITE);
+        if (keys.isEmpty() || !transaction.skippedLocks().assumesAbsence())
+            return lockNewest(keys, RowLock.FOR_WRITE);
+        prepareToLock();
+        transaction.dependOnKey(table, keys.getFirst());
+        return transaction.skippedLocks().assumeAbsent(keyspace(), keys);
     }
 
     private boolean areRows(List<Bytes> keys) {
-        return !keys.isEmpty()
-                && keys.getFirst().startsWith(StorageKeys.prefix(table.storage().id()));
+        return !keys.isEmpty() && keys.getFirst().startsWith(rowPrefix());
     }
 
     private List<@Nullable Bytes> lockNewest(List<Bytes> keys, RowLock lock) {

@@ -121,7 +121,7 @@ public final class RowRules {
     }
 
     private @Nullable Object nextValue(int sequenceOid, TableColumn column) {
-        long value = context.sequences().nextValue(context.names().catalog().sequence(sequenceOid));
+        long value = context.nextValue(sequenceOid);
         return Casts.find(SqlType.INT8, column.type(), CastContext.ASSIGNMENT)
                 .orElseThrow()
                 .apply(value, context.functions());

@@ -186,8 +186,12 @@ public final class WritableTable {
     /// A default without an expression takes a value of a sequence.
     public boolean hasReplayableDefault(int position) {
         RowExpression value = defaults.get(position);
+        ColumnDefault source = definition().columns().get(position).defaultValue();
+        if (source instanceof ColumnDefault.Identity
+                || (source instanceof ColumnDefault.Value given && given.sequenceOid() != 0))
+            return true;
         return value == null
-                ? definition().columns().get(position).defaultValue() instanceof ColumnDefault.None
+                ? source instanceof ColumnDefault.None
                 : Replay.allows(value.expression());
     }
 

@@ -44,4 +44,7 @@ public interface WriteContext extends TableContext {
 
     /// Fails during a refresh or an index build, which the action would outlast.
     void requireUnrestricted(String action);
+
+    /// For the default of a column.
+    long nextValue(int sequenceOid);
 }
