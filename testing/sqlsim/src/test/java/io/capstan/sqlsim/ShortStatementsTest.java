@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShortStatementsTest extends SimulatedSqlCases {
     private static final String[] SCHEMA = {
         "create table t (id int primary key, n int check (n >= 0), email text unique, twice int generated always as (n * 2) stored)",
-        "create index on t (n)",
         "create table child (id int primary key, parent int references t on delete cascade)",
         "create table late (id int primary key, parent int references t deferrable initially deferred)",
         "create table log (what text, at timestamptz default now())",
@@ -127,6 +126,7 @@ class ShortStatementsTest extends SimulatedSqlCases {
                         () -> new SqlConnection(session.process(), "capstan", 3, false, _ -> {}));
         run(inThread, "create schema twin", "set search_path = twin");
         run(inThread, SCHEMA);
+        for (SqlConnection each : List.of(session, inThread)) run(each, "create index on t (n)");
         for (String line : SCRIPT.lines().toList()) {
             String sql = line.substring(line.indexOf(' ') + 1);
             long before = session.completedOnLoop();

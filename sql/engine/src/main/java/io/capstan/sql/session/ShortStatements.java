@@ -60,7 +60,7 @@ final class ShortStatements {
                             && arePlain(select.items())
                             && select.from().stream().mapToInt(ShortStatements::tables).sum()
                                     <= MAX_TABLES
-                            && (select.from().isEmpty() || query.limit() != null
+                            && ((select.from().isEmpty() || query.limit() != null)
                                     ? isPlain(select.where())
                                     : isCondition(select.where()));
             case Query.Values(List<List<Expr>> rows) ->

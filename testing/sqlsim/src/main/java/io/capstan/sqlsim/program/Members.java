@@ -69,13 +69,13 @@ public final class Members implements Program {
             hasSplit = true;
             attempt.execute("ALTER TABLE members SPLIT AT VALUES (" + SECOND_MEMBER + ")");
         }
-        int kind = (int) random.below(5);
+        int kind = random.below(5);
         if (kind == 0) claim(attempt);
         else if (kind == 1) generateKeys(attempt);
         else
             for (int i = 0; i < STATEMENTS_PER_SESSION; i++) {
-                if (kind == 2) score(attempt, (int) random.below(TEAMS));
-                else lookUp(attempt, (int) random.below(TEAMS));
+                if (kind == 2) score(attempt, random.below(TEAMS));
+                else lookUp(attempt, random.below(TEAMS));
             }
     }
 

@@ -6,6 +6,7 @@ import io.capstan.sql.layout.TicketRange;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.store.KvTickets;
 import io.capstan.sql.store.KvTransaction;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -172,7 +173,7 @@ final class SequenceTickets {
                 database.getAndUpdate(
                         Sequences.key(sequence),
                         stored ->
-                                stored == null || stored.equals(next.row())
+                                stored == null || Objects.equals(stored, next.row())
                                         ? counterBefore(firstUnused, range).encode()
                                         : stored);
     }
