@@ -99,7 +99,7 @@ final class NodeSchema {
                     "loops",
                     "--loops",
                     RangeType.count("loops", 1, EventLoops.MAX),
-                    new DefaultValue.Fixed<>((long) EventLoops.DEFAULT),
+                    new DefaultValue.Derived<>("one fewer than the cores, from 1 to 8", _ -> loopsOfMachine()),
                     "The number of event loops, one thread each.");
 
     static final Setting<AllowedHosts> SAGA_HOSTS =
@@ -126,6 +126,8 @@ final class NodeSchema {
                     SAGA_HOSTS);
 
     private NodeSchema() {}
+
+private static Optional<Long> loopsOfMachine() { return Optional.of((long) EventLoops.defaultFor(Runtime.getRuntime().availableProcessors())); }
 
     private static Optional<Path> dataOfName(Configuration given) {
         return given.find(NAME).map(name -> Path.of("capstan-data", name));

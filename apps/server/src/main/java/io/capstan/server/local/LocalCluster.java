@@ -59,7 +59,7 @@ public final class LocalCluster implements AutoCloseable {
         public static final int MAX_NODES = 9;
 
         public Plan(Path folder, int nodes, OptionalInt basePort, boolean heldDisk) {
-            this(folder, nodes, basePort, heldDisk, EventLoops.DEFAULT);
+            this(folder, nodes, basePort, heldDisk, 1);
         }
 
         public Plan(Path folder, int nodes, OptionalInt basePort, boolean heldDisk, int loops) {
@@ -70,7 +70,11 @@ public final class LocalCluster implements AutoCloseable {
             return new Plan(folder, nodes, basePort, heldDisk, loops, hosts, hasGateways);
         }
 
-        public Plan withGateways() {
+        /// The nodes divide the machine's cores among them.
+public Plan withLoopsOfMachine() { int each = EventLoops.defaultFor(Runtime.getRuntime().availableProcessors() / nodes);
+return new Plan(folder, nodes, basePort, heldDisk, each, sagaHosts, hasGateways); }
+
+public Plan withGateways() {
             return new Plan(folder, nodes, basePort, heldDisk, loops, sagaHosts, true);
         }
     }

@@ -155,7 +155,7 @@ class StoredFolderIT {
                 GatewaySettings.onLoopback(gateways),
                 folder.resolve("n1"),
                 false,
-                EventLoops.DEFAULT,
+                4,
                 LogFormat.AUTO,
                 Optional.empty(),
                 Map.of(),

@@ -45,7 +45,7 @@ class StatusQueryIT {
                         admin,
                         folder,
                         false,
-                        EventLoops.DEFAULT,
+                        1,
                         LogFormat.AUTO,
                         Optional.empty(),
                         Map.of()),

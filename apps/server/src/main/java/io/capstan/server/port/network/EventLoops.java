@@ -16,7 +16,8 @@ public final class EventLoops implements AutoCloseable {
 
     public static final int MAX = 16;
 
-    public static final int DEFAULT = 1;
+    /// Every request passes the host's loop, so further loops would mostly wait for it.
+ private static final int MAX_BY_DEFAULT = 8;
 
     private final Transport transport;
     private final EventLoopGroup hostGroup;
@@ -29,7 +30,10 @@ public final class EventLoops implements AutoCloseable {
         connections = number == 1 ? hostGroup : transport.group("capstan-net-" + node, number - 1);
     }
 
-    /// The loop that runs the host.
+    /// The loops of a node with so many cores. One is left to the store, the log and the collector.
+public static int defaultFor(int cores) { return Math.clamp(cores - 1, 1, MAX_BY_DEFAULT); }
+
+/// The loop that runs the host.
     public EventLoop hostLoop() {
         return hostGroup.next();
     }
