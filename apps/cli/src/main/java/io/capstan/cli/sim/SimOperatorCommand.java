@@ -11,6 +11,7 @@ import io.capstan.sim.run.TextReport;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.trace.TraceFormatter;
 import io.capstan.sim.trace.TraceHash;
+import io.capstan.sim.world.SimLoops;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,6 +95,8 @@ final class SimOperatorCommand implements Callable<Integer> {
             hidden = true)
     private boolean[] ignored = {};
 
+    private int seedsWithSharedTurns;
+
     @Override
     public Integer call() {
         if (jobs < 1) throw usageError("--jobs must be at least 1");
@@ -126,6 +129,8 @@ final class SimOperatorCommand implements Callable<Integer> {
                         + " seeds: "
                         + failed
                         + " failed; "
+                        + seedsWithSharedTurns
+                        + " shared turns among loops; "
                         + table.emptyCells().size()
                         + " cells of the table were not reached");
         return (!makesTable || show(table)) && failed == 0 ? ExitCode.OK : ExitCode.FAILED;
@@ -169,6 +174,10 @@ final class SimOperatorCommand implements Callable<Integer> {
         try {
             SeedRun ended = pending.join();
             table.add(ended.result());
+            if (ended.result()
+                    .counters()
+                    .marksReached()
+                    .contains(SimLoops.Mark.STRIPES_SIDE_BY_SIDE)) seedsWithSharedTurns++;
             print(TextReport.line(ended) + "  " + run.kind().name());
             return ended.result()
                     .violation()

@@ -155,7 +155,8 @@ public final class DemoCommand implements Callable<Integer> {
         Path folder = keep != null ? keep : TemporaryFolders.create("demo");
         OptionalInt base = port == null ? OptionalInt.empty() : OptionalInt.of(port);
         LocalCluster.Plan plan =
-                new LocalCluster.Plan(folder, nodes, base, disk == DiskKind.HELD).withLoopsOfMachine()
+                new LocalCluster.Plan(folder, nodes, base, disk == DiskKind.HELD)
+                        .withLoopsOfMachine()
                         .withSagaHosts(hosts)
                         .withGateways();
         Shutdown shutdown = new Shutdown();

@@ -99,7 +99,8 @@ final class NodeSchema {
                     "loops",
                     "--loops",
                     RangeType.count("loops", 1, EventLoops.MAX),
-                    new DefaultValue.Derived<>("one fewer than the cores, from 1 to 8", _ -> loopsOfMachine()),
+                    new DefaultValue.Derived<>(
+                            "one fewer than the cores, from 1 to 8", _ -> loopsOfMachine()),
                     "The number of event loops, one thread each.");
 
     static final Setting<AllowedHosts> SAGA_HOSTS =
@@ -127,7 +128,10 @@ final class NodeSchema {
 
     private NodeSchema() {}
 
-private static Optional<Long> loopsOfMachine() { return Optional.of((long) EventLoops.defaultFor(Runtime.getRuntime().availableProcessors())); }
+    private static Optional<Long> loopsOfMachine() {
+        return Optional.of(
+                (long) EventLoops.defaultFor(Runtime.getRuntime().availableProcessors()));
+    }
 
     private static Optional<Path> dataOfName(Configuration given) {
         return given.find(NAME).map(name -> Path.of("capstan-data", name));

@@ -71,10 +71,12 @@ public final class LocalCluster implements AutoCloseable {
         }
 
         /// The nodes divide the machine's cores among them.
-public Plan withLoopsOfMachine() { int each = EventLoops.defaultFor(Runtime.getRuntime().availableProcessors() / nodes);
-return new Plan(folder, nodes, basePort, heldDisk, each, sagaHosts, hasGateways); }
+        public Plan withLoopsOfMachine() {
+            int each = EventLoops.defaultFor(Runtime.getRuntime().availableProcessors() / nodes);
+            return new Plan(folder, nodes, basePort, heldDisk, each, sagaHosts, hasGateways);
+        }
 
-public Plan withGateways() {
+        public Plan withGateways() {
             return new Plan(folder, nodes, basePort, heldDisk, loops, sagaHosts, true);
         }
     }

@@ -183,6 +183,8 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     /// `parent` is applying a split. Returns whether the replica of `right` is made from its state.
     /// If not, it is filled from a snapshot, like any replica that the catalog names.
     public boolean takeRightHalf(ReplicaSlot<?> parent, ShardDescriptor right) {
+        if (parent.stripe().isLent())
+            throw new IllegalStateException("only the host may apply a split");
         boundsChanged();
         ShardId shard = right.shard();
         if (!right.configuration().contains(parent.replica())

@@ -16,7 +16,6 @@ import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.gateway.GatewaySettings;
 import io.capstan.server.local.LocalPorts;
-import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.port.network.Transport;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;

@@ -12,7 +12,6 @@ import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.local.LocalPorts;
-import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.port.network.Transport;
 import io.capstan.server.telemetry.LogFormat;
 import java.net.InetSocketAddress;

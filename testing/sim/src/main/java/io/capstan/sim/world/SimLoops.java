@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The port [Loops] on the simulator's one thread: the seed orders the tasks of each phase.
-record SimLoops(int count, Randomness random, WorldObserver observer) implements Loops {
+public record SimLoops(int count, Randomness random, WorldObserver observer) implements Loops {
     static final int MAX = 4;
 
-    private enum Mark implements CoverageMark {
+    public enum Mark implements CoverageMark {
         STRIPES_SIDE_BY_SIDE
     }
 

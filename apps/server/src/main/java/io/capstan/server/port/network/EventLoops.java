@@ -17,7 +17,7 @@ public final class EventLoops implements AutoCloseable {
     public static final int MAX = 16;
 
     /// Every request passes the host's loop, so further loops would mostly wait for it.
- private static final int MAX_BY_DEFAULT = 8;
+    private static final int MAX_BY_DEFAULT = 8;
 
     private final Transport transport;
     private final EventLoopGroup hostGroup;
@@ -31,9 +31,11 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /// The loops of a node with so many cores. One is left to the store, the log and the collector.
-public static int defaultFor(int cores) { return Math.clamp(cores - 1, 1, MAX_BY_DEFAULT); }
+    public static int defaultFor(int cores) {
+        return Math.clamp(cores - 1, 1, MAX_BY_DEFAULT);
+    }
 
-/// The loop that runs the host.
+    /// The loop that runs the host.
     public EventLoop hostLoop() {
         return hostGroup.next();
     }
