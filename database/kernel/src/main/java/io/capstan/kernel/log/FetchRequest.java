@@ -22,6 +22,9 @@ public sealed interface FetchRequest {
     /// snapshot, the answer is [FetchResult.Missing] and the transfer starts again with chunk 0.
     record Chunk(long index, int number) implements FetchRequest {}
 
+    /// Is answered once no chunk of an incoming snapshot waits for the store.
+    record StoredChunks() implements FetchRequest {}
+
     /// The versioned rows that a query names, including deleted ones, from a state at or after the
     /// index `notBefore` of the replica's own log.
     record Rows(Query query, long notBefore) implements FetchRequest {}

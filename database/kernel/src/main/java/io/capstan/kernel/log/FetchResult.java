@@ -18,6 +18,8 @@ public sealed interface FetchResult {
 
     record Chunk(SnapshotChunk chunk) implements FetchResult {}
 
+    record StoredChunks() implements FetchResult {}
+
     /// Rows in the order of their routing keys; `more`: as of
     /// [io.capstan.core.request.Result.Rows].
     record Rows(List<VersionedRow> rows, Bytes continuation) implements FetchResult {

@@ -207,7 +207,13 @@ final class OutboxExecutor {
                 }
             }
             case FetchRequest.Chunk wanted -> {
-                completeInBackground(replica, fetch, snapshots.chunk(replica, wanted));
+                snapshots.readChunk(
+                        replica, wanted, chunk -> completeInBackground(replica, fetch, chunk));
+                return true;
+            }
+            case FetchRequest.StoredChunks _ -> {
+                snapshots.whenStored(
+                        replica, () -> complete(replica, fetch, new FetchResult.StoredChunks()));
                 return true;
             }
             case FetchRequest.Rows _, FetchRequest.LiveRows _, FetchRequest.RowWeights _ -> {

@@ -18,6 +18,7 @@ import io.capstan.node.replica.VersionGc;
 import io.capstan.node.router.CachedLocalities;
 import io.capstan.node.version.ClusterVersionTracker;
 import io.capstan.storage.log.NodeLog;
+import io.capstan.storage.shard.StoreJob;
 import java.util.function.Consumer;
 
 /// The second step of the [HostWiring]: what the node keeps in its data folder, which is the log,
@@ -61,14 +62,16 @@ final class StorageWiring {
                         applied,
                         base.stripes);
         rows = new RowCaches(options.rowCacheBytes(), base.stripes);
+        StoreJob.Runner readers = (job, then) -> base.reads.start(job, _ -> then.run());
         snapshots =
                 new SnapshotTransfers(
                         ports.store(),
                         rows,
                         store,
                         log,
+                        readers,
                         options.replication().snapshotChunkBytes());
-        versionGc = new VersionGc(store, catalog, base.reads::start, this::activeVersion);
+        versionGc = new VersionGc(store, catalog, readers, this::activeVersion);
         file = new CatalogFile(ports.disk(), this::activeVersion);
         catalog.replaceAll(BootstrapRows.of(base.identity.initialCluster()), 0);
         file.load(catalog);

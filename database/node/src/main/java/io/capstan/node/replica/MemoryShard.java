@@ -140,7 +140,7 @@ final class MemoryShard {
     }
 
     FetchResult chunk(FetchRequest.Chunk wanted, long nowNanos) {
-        return outgoing.chunk(slot.shard(), wanted.index(), wanted.number(), nowNanos);
+        return outgoing.chunk(slot.shard(), wanted.index(), wanted.number(), nowNanos).atOnce();
     }
 
     /// Returns whether a snapshot is still open.

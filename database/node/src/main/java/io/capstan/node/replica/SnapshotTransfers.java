@@ -15,6 +15,7 @@ import io.capstan.storage.shard.SnapshotChunkReader;
 import io.capstan.storage.shard.SnapshotInstaller;
 import io.capstan.storage.shard.SnapshotOptions;
 import io.capstan.storage.shard.StateGenerations;
+import io.capstan.storage.shard.StoreJob;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -24,6 +25,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// Sends and installs snapshots, and deletes the states that they replaced.
 ///
@@ -63,13 +65,21 @@ public final class SnapshotTransfers {
     private final StoreWriter store;
     private final LogWriter log;
     private final SnapshotChunkReader source;
+    private final StoreJob.Runner readers;
+    private final SortedMap<ShardId, Runnable> awaitingStore = new TreeMap<>();
     private final SortedMap<ShardId, IncomingSnapshot> incoming = new TreeMap<>();
     private final SortedSet<ShardId> scheduleCleanup = new TreeSet<>();
     private long nowNanos;
     private long cleanupAtNanos = Long.MAX_VALUE;
 
     public SnapshotTransfers(
-            KvStore kv, RowCaches rows, StoreWriter store, LogWriter log, int chunkBytes) {
+            KvStore kv,
+            RowCaches rows,
+            StoreWriter store,
+            LogWriter log,
+            StoreJob.Runner readers,
+            int chunkBytes) {
+        this.readers = readers;
         this.kv = kv;
         this.rows = rows;
         this.store = store;
@@ -101,15 +111,36 @@ public final class SnapshotTransfers {
     }
 
     /// A chunk of the local replica's state. If replicas may lie, receivers compare their chunks.
-    public FetchResult chunk(ReplicaSlot<?> slot, FetchRequest.Chunk wanted) {
-        if (slot.memory != null) return store.memory.chunk(slot.memory, wanted);
-        if (slot.policy.has(Trait.BYZANTINE))
-            return source.canonicalChunk(slot.shard(), wanted.index(), wanted.number(), nowNanos);
-        return source.chunk(slot.shard(), wanted.index(), wanted.number(), nowNanos);
+    public void readChunk(
+            ReplicaSlot<?> slot, FetchRequest.Chunk wanted, Consumer<FetchResult> then) {
+        if (slot.memory != null) then.accept(store.memory.chunk(slot.memory, wanted));
+        else if (slot.policy.has(Trait.BYZANTINE))
+            source.canonicalChunk(slot.shard(), wanted.index(), wanted.number(), nowNanos)
+                    .start(readers, then);
+        else
+            source.chunk(slot.shard(), wanted.index(), wanted.number(), nowNanos)
+                    .start(readers, then);
     }
 
-    /// Queues a chunk for installation. A replica requests the next chunk only when this one is
-    /// installed, so only a few can wait.
+    /// Runs `then` once none of the replica's chunks waits for the store.
+    public void whenStored(ReplicaSlot<?> slot, Runnable then) {
+        if (slot.memory != null) then.run();
+        else awaitingStore.put(slot.shard(), then);
+    }
+
+    private void reportStored() {
+        awaitingStore
+                .entrySet()
+                .removeIf(each -> {
+                    IncomingSnapshot snapshot = incoming.get(each.getKey());
+                    if (snapshot != null && !snapshot.chunks.isEmpty()) return false;
+                    each.getValue().run();
+                    return true;
+                });
+    }
+
+    /// Queues a chunk for installation. A replica asks [#whenStored] from time to time, so only a
+    /// few can wait.
     public void install(ReplicaSlot<?> slot, SnapshotChunk chunk) {
         if (slot.memory != null) {
             store.memory.install(slot.memory, chunk);
@@ -172,6 +203,7 @@ public final class SnapshotTransfers {
             return;
         }
         if (!incoming.isEmpty()) installWaiting(ends);
+        if (!awaitingStore.isEmpty()) reportStored();
         if (nanos >= cleanupAtNanos) deleteReplaced(nanos);
     }
 
@@ -185,6 +217,8 @@ public final class SnapshotTransfers {
     private void install(IncomingSnapshot each, SnapshotChunk chunk, Listener ends) {
         ShardStore present = each.slot.store;
         long here = present.isUninitialized() ? SnapshotInstaller.NOTHING : present.appliedIndex();
+        // Another leader has sent the entries while the chunk waited.
+        if (!chunk.last() && chunk.index() <= here) return;
         InstallResult result = each.sink.install(chunk, here, store.nextBatch());
         switch (result) {
             case InstallResult.ChunkInstalled ignored -> {}

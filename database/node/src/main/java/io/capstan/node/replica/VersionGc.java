@@ -8,23 +8,20 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
-import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
-import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.storage.shard.ShardGc;
 import io.capstan.storage.shard.ShardRows;
+import io.capstan.storage.shard.StoreJob;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +79,7 @@ public final class VersionGc implements HostPart {
     private record OpenStep(ReplicaSlot<?> slot, ShardRun run, ShardGc collector, long nextNanos) {}
 
     private final StoreWriter store;
-    private final BiConsumer<Readers.Job, Consumer<Result>> readers;
+    private final StoreJob.Runner readers;
     private final Catalog catalog;
     private final ClusterVersion version;
     private final Map<ReplicaSlot<?>, ShardRun> runs = new LinkedHashMap<>();
@@ -93,10 +90,7 @@ public final class VersionGc implements HostPart {
     private boolean isReading;
 
     public VersionGc(
-            StoreWriter store,
-            Catalog catalog,
-            BiConsumer<Readers.Job, Consumer<Result>> readers,
-            ClusterVersion version) {
+            StoreWriter store, Catalog catalog, StoreJob.Runner readers, ClusterVersion version) {
         this.readers = readers;
         this.version = version;
         this.store = store;
@@ -200,11 +194,11 @@ public final class VersionGc implements HostPart {
         open = new OpenStep(slot, run, collector, nowNanos + pause);
         isReading = true;
         nextRunNanos = nowNanos;
-        readers.accept(
+        readers.start(
                 collector.beginStep(
                         fixHorizon(slot, run, now),
                         isBehind ? HURRIED_VERSIONS_PER_STEP : VERSIONS_PER_STEP),
-                _ -> isReading = false);
+                () -> isReading = false);
     }
 
     private boolean scheduleIfExpired(

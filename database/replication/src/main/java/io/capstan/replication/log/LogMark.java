@@ -50,6 +50,7 @@ public enum LogMark implements CoverageMark {
     SNAPSHOT_REFUSED_OLD,
     SNAPSHOT_INSTALLED,
     SNAPSHOT_THROTTLED,
+    SNAPSHOT_AWAITED_STORE,
     // Membership.
     CHANGE_SIMPLE,
     CHANGE_JOINT_ENTERED,

@@ -343,7 +343,7 @@ public abstract class LogReplica<M extends TermMessage> implements Replica<TermM
             return;
         }
         if (applier.fetched(ticket, answer) || replication.fetched(ticket, answer)) return;
-        snapshotSender.fetched(ticket, answer);
+        if (!snapshotReceiver.fetched(ticket)) snapshotSender.fetched(ticket, answer);
     }
 
     /// A leader whose disk stalls, or whose node is stopping, hands over while it still can, and

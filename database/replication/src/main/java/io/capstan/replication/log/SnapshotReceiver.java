@@ -3,6 +3,7 @@ package io.capstan.replication.log;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.log.FetchRequest;
 import io.capstan.kernel.log.RecoveredState;
 import io.capstan.kernel.log.SnapshotChunk;
 import java.util.function.BiConsumer;
@@ -24,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Raft thesis 5.3 (figure 5.3).
 public final class SnapshotReceiver {
+    /// After so many chunks, or `maxInflightBytes`, it answers none until the store has taken them.
+    /// So at most these and the sender's window wait in memory.
+    private static final int CHUNKS_PER_PAUSE = 4;
+
+    private record Pause(long ticket, ActorAddress from, long stream) {}
+
     private record DeferredChunk(
             ActorAddress from, LogMessage.SnapshotRequest request, long ticket) {}
 
@@ -35,10 +42,13 @@ public final class SnapshotReceiver {
     private long stream;
     private int next;
     private long firstTicket;
+    private long lastTicket;
+    private long bytesSincePause;
     private boolean resumed;
     private final long resumedAt;
     private @Nullable DeferredChunk deferredChunk;
     private @Nullable PendingInstall pendingInstall;
+    private @Nullable Pause pause;
 
     /// `acknowledge` tells the sender that everything up to an index is here.
     public SnapshotReceiver(
@@ -99,6 +109,7 @@ public final class SnapshotReceiver {
         stream = request.stream();
         next = 0;
         resumed = false;
+        pause = null;
         if (state.hard.stream() == 0) {
             accept(from, request);
             return;
@@ -110,7 +121,7 @@ public final class SnapshotReceiver {
     private void accept(ActorAddress from, LogMessage.SnapshotRequest request) {
         SnapshotChunk chunk = request.chunk();
         if (chunk.number() != next) {
-            answer(from, request.stream(), next);
+            if (pause == null) answerInOrder(from);
             return;
         }
         if (resumed) state.mark(LogMark.SNAPSHOT_RESUMED);
@@ -125,10 +136,32 @@ public final class SnapshotReceiver {
         next++;
         if (chunk.last()) return;
         if (chunk.number() == 0) firstTicket = ticket;
-        state.out.sendWhenDurable(
-                ticket,
-                from,
-                new LogMessage.SnapshotResponse(state.term(), request.stream(), next));
+        lastTicket = ticket;
+        if (pause != null) return;
+        bytesSincePause += chunk.data().length();
+        if (next % CHUNKS_PER_PAUSE == 0 || bytesSincePause >= state.options.maxInflightBytes())
+            awaitStore(from);
+        else answerInOrder(from);
+    }
+
+    private void awaitStore(ActorAddress from) {
+        state.mark(LogMark.SNAPSHOT_AWAITED_STORE);
+        bytesSincePause = 0;
+        pause = new Pause(state.out.fetch(new FetchRequest.StoredChunks()), from, stream);
+    }
+
+    /// Returns whether the ticket was ours.
+    public boolean fetched(long ticket) {
+        Pause over = pause;
+        if (over == null || over.ticket != ticket) return false;
+        pause = null;
+        if (over.stream == stream) answerInOrder(over.from);
+        return true;
+    }
+
+    /// An answer that overtook earlier ones would make the sender go back.
+    private void answerInOrder(ActorAddress to) {
+        state.respond(lastTicket, to, new LogMessage.SnapshotResponse(state.term(), stream, next));
     }
 
     private void answer(ActorAddress to, long asked, int nextChunk) {

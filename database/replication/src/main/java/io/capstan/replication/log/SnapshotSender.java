@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 /// yet. Before any entry is applied, that is the initial state at index 0: the following entries
 /// may need the new member's vote to be committed at all.
 ///
-/// A transfer has one chunk in flight. It repeats a chunk that is not answered, continues at the
-/// position that the member reports, and starts again if this node has discarded the snapshot. All
-/// transfers of the replica together stay below `snapshotBytesPerSecond`. At most `snapshotsAtOnce`
-/// members that answer are served; the others wait for their next heartbeat. Transfers begin and
-/// end with the term.
+/// A transfer has a window of chunks in flight. It repeats those that are not answered, continues
+/// at the position that the member reports, and starts again if this node has discarded the
+/// snapshot. All transfers of the replica together stay below `snapshotBytesPerSecond`. At most
+/// `snapshotsAtOnce` members that answer are served; the others wait for their next heartbeat.
+/// Transfers begin and end with the term.
 ///
 /// Raft thesis 5.3.
 public final class SnapshotSender {
@@ -62,7 +62,7 @@ public final class SnapshotSender {
 
     /// Reads the next chunk, as soon as the rate limit allows.
     private void readNextChunk(SnapshotStream stream) {
-        if (stream.fetching != 0 || stream.awaiting) return;
+        if (stream.fetching != 0 || !stream.hasRoom(state.options.maxInflightBytes())) return;
         long wait = freeAtNanos - state.nanos();
         if (throttled && wait > 0) {
             state.mark(LogMark.SNAPSHOT_THROTTLED);
@@ -80,7 +80,8 @@ public final class SnapshotSender {
             if (stream == null || stream.fetching != ticket) continue;
             stream.fetching = 0;
             if (answer instanceof FetchResult.Chunk(SnapshotChunk chunk)
-                    && chunk.number() == stream.nextChunk) send(peer, stream, chunk);
+                    && chunk.number() == stream.nextChunk
+                    && (!stream.begun || chunk.index() == stream.index)) send(peer, stream, chunk);
             // The snapshot was discarded meanwhile: start again at the next heartbeat, and not in a
             // tight loop.
             else peer.stream = newStream();
@@ -90,10 +91,7 @@ public final class SnapshotSender {
     }
 
     private void send(Progress peer, SnapshotStream stream, SnapshotChunk chunk) {
-        stream.index = chunk.index();
-        stream.begun = true;
-        stream.awaiting = true;
-        stream.sentNanos = state.nanos();
+        stream.sent(chunk, state.nanos());
         long cost = chunk.data().length() * 1_000_000_000L / state.options.snapshotBytesPerSecond();
         freeAtNanos = (throttled ? Math.max(freeAtNanos, state.nanos()) : state.nanos()) + cost;
         throttled = true;
@@ -101,6 +99,7 @@ public final class SnapshotSender {
                 peer.address,
                 new LogMessage.SnapshotRequest(
                         state.term(), stream.id, state.log.lastStamp(), chunk));
+        readNextChunk(stream);
     }
 
     public void on(ActorAddress from, LogMessage.SnapshotResponse response) {
@@ -110,9 +109,7 @@ public final class SnapshotSender {
         peer.heardNanos = state.nanos();
         SnapshotStream stream = peer.stream;
         if (stream == null || stream.id != response.stream()) return;
-        if (response.nextChunk() == stream.nextChunk || stream.fetching != 0) return;
-        stream.nextChunk = response.nextChunk();
-        stream.awaiting = false;
+        stream.answered(response.nextChunk(), state.nanos(), state.electionTimeoutNanos / 8);
         readNextChunk(stream);
     }
 
@@ -140,8 +137,7 @@ public final class SnapshotSender {
                 peer -> {
                     SnapshotStream stream = peer.stream;
                     if (stream == null || !isResponding(peer)) return;
-                    boolean late = state.nanos() - stream.sentNanos > state.electionTimeoutNanos;
-                    if (stream.awaiting && late) stream.awaiting = false;
+                    stream.repeatIfSentBefore(state.nanos() - state.electionTimeoutNanos);
                     readNextChunk(stream);
                 });
     }

@@ -60,6 +60,7 @@ final class TestMember {
     boolean up;
     boolean autoSync = true;
     boolean autoApply = true;
+    boolean isStoreStalled;
     long wallSkewMillis;
     RaftReplica replica;
 
@@ -157,6 +158,7 @@ final class TestMember {
             }
             case OutboxCall.Reply(RequestId request, Outcome outcome) -> answer(request, outcome);
             case OutboxCall.Call c -> throw new IllegalStateException("raft calls nobody");
+            case OutboxCall.Fetch(long _, FetchRequest.StoredChunks _) when isStoreStalled -> {}
             case OutboxCall.Fetch(long ticket, FetchRequest what) ->
                     inputs.add(new ActorInput.FetchCompleted<>(ticket, fetched(what)));
             case OutboxCall.Install(long ticket, SnapshotChunk chunk) -> install(ticket, chunk);
@@ -224,6 +226,7 @@ final class TestMember {
                     FetchRequest.RowWeights _,
                     FetchRequest.Mutations _ ->
                     new FetchResult.Missing("a log orders all");
+            case FetchRequest.StoredChunks _ -> new FetchResult.StoredChunks();
             case FetchRequest.Digest d ->
                     new FetchResult.Digest(disk.applied, disk.state.hashCode());
         };

@@ -8,6 +8,7 @@ import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// A snapshot of a shard's state at one index, split into numbered chunks on demand. It remembers
@@ -30,6 +31,9 @@ final class OpenSnapshot implements AutoCloseable {
     private boolean fullyRead;
     private boolean canonical;
 
+    /// Its owner and the open reads. The last of them closes the view.
+    private int users = 1;
+
     private OpenSnapshot(
             ShardId shard, KvStore.Snapshot view, long generation, int chunkBytes, long now) {
         this.shard = shard;
@@ -47,7 +51,7 @@ final class OpenSnapshot implements AutoCloseable {
 
     /// Opens a snapshot of the newest state in the store; empty if there is none.
     static Optional<OpenSnapshot> open(KvStore store, ShardId shard, int chunkBytes, long now) {
-        KvStore.Snapshot view = store.snapshot();
+        KvStore.Snapshot view = store.uncachedSnapshot();
         Optional<GenerationPointer> pointer = StateGenerations.pointer(view, shard);
         if (pointer.isPresent())
             return Optional.of(
@@ -82,17 +86,38 @@ final class OpenSnapshot implements AutoCloseable {
         return fullyRead;
     }
 
-    /// Reads a chunk; empty if the chunk before it was never read.
-    Optional<SnapshotChunk> chunk(int number, long now) {
+    /// Whether the chunk before this one has been read.
+    boolean canRead(int number) {
+        return number >= 0 && number < starts.size();
+    }
+
+    void read(int number, long now, StoreJob.Runner runner, Consumer<SnapshotChunk> then) {
+        record Encoded(Bytes data, Bytes until) {}
         usedAt = now;
-        if (number < 0 || number >= starts.size()) return Optional.empty();
-        ChunkData data = readChunk(starts.get(number), bytesOfChunk(number));
-        boolean last = data.until().isEmpty();
-        fullyRead |= last;
-        if (!last && number + 1 == starts.size()) starts.add(data.until());
-        return Optional.of(
-                new SnapshotChunk(
-                        applied.index(), applied.term(), descriptor, number, last, data.encode()));
+        users++;
+        Bytes start = starts.get(number);
+        var job =
+                new StoreJob<>(() -> {
+                    ChunkData data = readChunk(start, bytesOfChunk(number));
+                    return new Encoded(data.encode(), data.until());
+                });
+        runner.start(
+                job,
+                () -> {
+                    close();
+                    Encoded chunk = job.result();
+                    boolean last = chunk.until.isEmpty();
+                    fullyRead |= last;
+                    if (!last && number + 1 == starts.size()) starts.add(chunk.until);
+                    then.accept(
+                            new SnapshotChunk(
+                                    applied.index(),
+                                    applied.term(),
+                                    descriptor,
+                                    number,
+                                    last,
+                                    chunk.data));
+                });
     }
 
     private long bytesOfChunk(int number) {
@@ -149,6 +174,6 @@ final class OpenSnapshot implements AutoCloseable {
 
     @Override
     public void close() {
-        view.close();
+        if (--users == 0) view.close();
     }
 }

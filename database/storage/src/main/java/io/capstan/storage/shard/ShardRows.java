@@ -429,7 +429,10 @@ public final class ShardRows {
             case FetchRequest.RowWeights rows -> weights(rows.keys());
             case FetchRequest.LiveRows rows -> liveRows(rows);
             case FetchRequest.Mutations rows -> mutations(rows.dots(), rows.maxBytes());
-            case FetchRequest.Entries _, FetchRequest.Chunk _, FetchRequest.Digest _ ->
+            case FetchRequest.Entries _,
+                    FetchRequest.Chunk _,
+                    FetchRequest.StoredChunks _,
+                    FetchRequest.Digest _ ->
                     throw Invariant.violation("%s is no read of rows", wanted);
         };
     }

@@ -2,12 +2,12 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.id.ShardId;
 import io.capstan.kernel.log.FetchResult;
-import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Provides snapshots of a node's shards, chunk by chunk. Times come from the host's monotonic
@@ -16,6 +16,17 @@ import java.util.stream.Stream;
 /// Invariant: at most `maxOpen` snapshots are open, besides canonical ones. Each call closes those
 /// that nobody has used for `idle`; [#nextIdleNanos] tells when the next one is due.
 public final class SnapshotChunkReader {
+    /// Start it before the next call of this class.
+    public interface ChunkRead {
+        void start(StoreJob.Runner runner, Consumer<FetchResult> then);
+
+        default FetchResult atOnce() {
+            List<FetchResult> result = new ArrayList<>();
+            start(StoreJob.Runner.AT_ONCE, result::add);
+            return result.getFirst();
+        }
+    }
+
     private final KvStore store;
     private final SnapshotOptions options;
     private final List<OpenSnapshot> open = new ArrayList<>();
@@ -27,29 +38,40 @@ public final class SnapshotChunkReader {
 
     /// Chunk 0 opens a new snapshot of the newest state in the store, whatever `index` is. Later
     /// chunks belong to the snapshot at `index`.
-    public FetchResult chunk(ShardId shard, long index, int number, long nowNanos) {
+    public ChunkRead chunk(ShardId shard, long index, int number, long nowNanos) {
         expire(nowNanos);
-        if (number == 0) return first(shard, nowNanos);
-        return find(shard, index)
-                .flatMap(found -> found.chunk(number, nowNanos))
-                .<FetchResult>map(this::chunkResult)
-                .orElseGet(() ->
-                        new FetchResult.Missing(
-                                "chunk " + number + " of " + shard + " at " + index));
+        return readOf(number == 0 ? first(shard, nowNanos) : find(shard, index), number, nowNanos);
+    }
+
+    private static ChunkRead readOf(Optional<OpenSnapshot> snapshot, int number, long now) {
+        return (runner, then) ->
+                snapshot.filter(found -> found.canRead(number))
+                        .ifPresentOrElse(
+                                found ->
+                                        found.read(
+                                                number,
+                                                now,
+                                                runner,
+                                                chunk -> then.accept(new FetchResult.Chunk(chunk))),
+                                () ->
+                                        then.accept(
+                                                new FetchResult.Missing(
+                                                        "no open snapshot has chunk " + number)));
     }
 
     /// A chunk of the state at `index` that is the same on every replica. Chunk 0 opens the
     /// snapshot if the store is at that index. A liar may ask for these, so `maxOpen` limits them
     /// for each shard alone, and the one that was used least recently makes room.
-    public FetchResult canonicalChunk(ShardId shard, long index, int number, long nowNanos) {
+    public ChunkRead canonicalChunk(ShardId shard, long index, int number, long nowNanos) {
         expire(nowNanos);
-        return find(shard, index)
-                .or(() -> number == 0 ? openCanonical(shard, index, nowNanos) : Optional.empty())
-                .flatMap(found -> found.chunk(number, nowNanos))
-                .<FetchResult>map(this::chunkResult)
-                .orElseGet(() ->
-                        new FetchResult.Missing(
-                                "chunk " + number + " of " + shard + " at " + index));
+        return readOf(
+                find(shard, index)
+                        .or(() ->
+                                number == 0
+                                        ? openCanonical(shard, index, nowNanos)
+                                        : Optional.empty()),
+                number,
+                nowNanos);
     }
 
     private Optional<OpenSnapshot> openCanonical(ShardId shard, long index, long now) {
@@ -75,22 +97,23 @@ public final class SnapshotChunkReader {
         return open.stream().filter(each -> !each.isCanonical());
     }
 
-    private FetchResult first(ShardId shard, long now) {
+    /// Empty if the shard has no state here, or too many snapshots are open.
+    private Optional<OpenSnapshot> first(ShardId shard, long now) {
         Optional<OpenSnapshot> taken = OpenSnapshot.open(store, shard, options.chunkBytes(), now);
-        if (taken.isEmpty()) return new FetchResult.Missing(shard + " has no state here");
+        if (taken.isEmpty()) return taken;
         OpenSnapshot fresh = taken.get();
         Optional<OpenSnapshot> same = find(shard, fresh.index());
         if (same.isPresent()) {
             fresh.close();
-            return chunkResult(same.get().chunk(0, now).orElseThrow());
+            return same;
         }
         if (isFull()) closeOneFullyRead();
         if (isFull()) {
             fresh.close();
-            return new FetchResult.Missing(options.maxOpen() + " snapshots are open already");
+            return Optional.empty();
         }
         open.add(fresh);
-        return chunkResult(fresh.chunk(0, now).orElseThrow());
+        return taken;
     }
 
     /// Closes a completely read snapshot to make room. When many shards are sent one after another,
@@ -110,10 +133,6 @@ public final class SnapshotChunkReader {
 
     /// A snapshot stays open after its last chunk until it is idle or its place is needed, because
     /// the receiver may ask again.
-    private FetchResult chunkResult(SnapshotChunk chunk) {
-        return new FetchResult.Chunk(chunk);
-    }
-
     private Optional<OpenSnapshot> find(ShardId shard, long index) {
         return open.stream()
                 .filter(each -> each.shard().equals(shard) && each.index() == index)

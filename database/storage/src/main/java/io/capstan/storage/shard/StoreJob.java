@@ -13,6 +13,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a snapshot of the store on a thread that may wait for the disk.
 public final class StoreJob<T> implements Readers.Job {
+    /// Has a job run, and then calls `then` on the caller's thread.
+    public interface Runner {
+        Runner AT_ONCE =
+                (job, then) -> {
+                    job.runHere();
+                    then.run();
+                };
+
+        void start(StoreJob<?> job, Runnable then);
+    }
+
     private final Supplier<T> work;
     private @Nullable T result;
     private @Nullable RuntimeException failure;
@@ -46,7 +57,7 @@ public final class StoreJob<T> implements Readers.Job {
         return Result.WRITTEN;
     }
 
-    public void runHere() {
+    void runHere() {
         try {
             result = work.get();
         } catch (RuntimeException e) {

@@ -13,7 +13,9 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.kernel.port.KvBatch;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -82,7 +84,9 @@ class ClearedRangesTest {
                 OpenSnapshot.open(new Replica().cleared().store, ShardFixtures.SHARD, 100, 0)
                         .orElseThrow()) {
             for (int number = 0; !snapshot.isFullyRead(); number++) {
-                ChunkData chunk = ChunkData.decode(snapshot.chunk(number, 0).orElseThrow().data());
+                List<SnapshotChunk> read = new ArrayList<>();
+                snapshot.read(number, 0, StoreJob.Runner.AT_ONCE, read::add);
+                ChunkData chunk = ChunkData.decode(read.getFirst().data());
                 assertThat(chunk.keys().getLast().hex()).isEqualTo("6300000000000000336d31");
                 assertThat(chunk.values().getLast().hex())
                         .isEqualTo("026d31016e000000000000003300");

@@ -60,7 +60,7 @@ final class LaggingNode {
         ArrayDeque<SnapshotChunk> chunks = new ArrayDeque<>();
         while (chunks.isEmpty() || !chunks.getLast().last()) {
             FetchResult read =
-                    reader.chunk(leader.shard(), leader.appliedIndex(), chunks.size(), 0);
+                    reader.chunk(leader.shard(), leader.appliedIndex(), chunks.size(), 0).atOnce();
             chunks.add(((FetchResult.Chunk) read).chunk());
         }
         incoming.put(leader.shard(), chunks);

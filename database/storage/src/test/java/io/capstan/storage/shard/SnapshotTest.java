@@ -40,7 +40,7 @@ final class SnapshotTest {
     }
 
     private SnapshotChunk chunk(long index, int number) {
-        return ((FetchResult.Chunk) source.chunk(SHARD, index, number, 0)).chunk();
+        return ((FetchResult.Chunk) source.chunk(SHARD, index, number, 0).atOnce()).chunk();
     }
 
     private List<SnapshotChunk> all() {
@@ -73,7 +73,8 @@ final class SnapshotTest {
             chunks.add(
                     ((FetchResult.Chunk)
                                     reader.canonicalChunk(
-                                            SHARD, leader.appliedIndex(), chunks.size(), 0))
+                                                    SHARD, leader.appliedIndex(), chunks.size(), 0)
+                                            .atOnce())
                             .chunk());
         return chunks;
     }
@@ -257,11 +258,12 @@ final class SnapshotTest {
         fill(1);
         chunk(0, 0);
         fill(1);
-        assertThat(source.chunk(SHARD, 0, 0, 0)).isInstanceOf(FetchResult.Missing.class);
+        assertThat(source.chunk(SHARD, 0, 0, 0).atOnce()).isInstanceOf(FetchResult.Missing.class);
         long later = Duration.ofSeconds(2).toNanos();
-        assertThat(source.chunk(SHARD, 100, 1, later)).isInstanceOf(FetchResult.Missing.class);
+        assertThat(source.chunk(SHARD, 100, 1, later).atOnce())
+                .isInstanceOf(FetchResult.Missing.class);
         assertThat(source.openCount()).isZero();
-        assertThat(source.chunk(SHARD, 0, 0, later)).isInstanceOf(FetchResult.Chunk.class);
+        assertThat(source.chunk(SHARD, 0, 0, later).atOnce()).isInstanceOf(FetchResult.Chunk.class);
     }
 
     /// Otherwise a node that sends many shards would wait until the first snapshots are idle.
@@ -275,8 +277,9 @@ final class SnapshotTest {
 
         assertThat(chunk(0, 0).index()).isEqualTo(102);
         assertThat(source.openCount()).isEqualTo(2);
-        assertThat(source.chunk(SHARD, begun.index(), 1, 0)).isInstanceOf(FetchResult.Chunk.class);
-        assertThat(source.chunk(SHARD, 100, 1, 0)).isInstanceOf(FetchResult.Missing.class);
+        assertThat(source.chunk(SHARD, begun.index(), 1, 0).atOnce())
+                .isInstanceOf(FetchResult.Chunk.class);
+        assertThat(source.chunk(SHARD, 100, 1, 0).atOnce()).isInstanceOf(FetchResult.Missing.class);
     }
 
     @Test

@@ -106,6 +106,7 @@ public final class TraceDigest {
             case FetchResult.Mutations(var whole, var rows, var _) ->
                     combine(combine(6, whole.size()), rows.size());
             case FetchResult.RowWeights(var weights) -> combine(8, weights.size());
+            case FetchResult.StoredChunks _ -> 9;
             case FetchResult.Missing _ -> 4;
         };
     }
