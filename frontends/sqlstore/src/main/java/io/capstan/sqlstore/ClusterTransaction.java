@@ -13,6 +13,7 @@ import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.RowsToRead;
@@ -409,6 +410,10 @@ final class ClusterTransaction implements KvTransaction {
     private void prepareCommit() {
         waiter.resume();
         if (hasWritten) onWrite.run();
+        transaction.allow(
+                keyspaces.version.has(Feature.COMMIT_SHORTCUTS)
+                        ? CommitShortcuts.ALL
+                        : CommitShortcuts.NONE);
         expectations.requireAtCommit(waiter.maySuspend());
         shards.deleteCopies(transaction, waiter);
     }

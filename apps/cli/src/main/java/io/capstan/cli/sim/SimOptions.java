@@ -92,6 +92,7 @@ final class SimOptions {
                             + " 'sagas' for sagas over tables, SQL and HTTP services;"
                             + " 'nodes-healing' for one whose nodes are drained and healed;"
                             + " '3pc' and 'sql-3pc' for transactions and SQL with three-phase commits;"
+                            + " 'votes' for transactions with commits by votes;"
                             + " 'sql-staged' for SQL that stages even a few writes;"
                             + " 'sql-sessions' for notifications and shared locks;"
                             + " 'sql-locks' for locks while leaders move;"

@@ -31,7 +31,7 @@ final class ScriptRunner {
 
     private final CapstanClient client;
     private final TransactionOptions options;
-    private final CommitProtocol protocol;
+    private final Optional<CommitProtocol> protocol;
     private final PrintWriter out;
     private final StepPrinter printer;
     private final Map<String, Table> tables = new HashMap<>();
@@ -44,7 +44,7 @@ final class ScriptRunner {
     ScriptRunner(
             CapstanClient client,
             TransactionOptions options,
-            CommitProtocol protocol,
+            Optional<CommitProtocol> protocol,
             PrintWriter out,
             boolean json) {
         this.client = client;
@@ -111,7 +111,7 @@ final class ScriptRunner {
 
     private StepExecutor start(Transaction transaction, StepPrinter results) {
         id = Optional.of(transaction.id());
-        transaction.useCommitProtocol(protocol);
+        protocol.ifPresent(transaction::useCommitProtocol);
         writesOrLocks = false;
         return new StepExecutor(transaction, options, this::tableOf, results);
     }

@@ -8,6 +8,8 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -50,11 +52,12 @@ final class TransactionFlags {
             names = "--commit",
             paramLabel = "PROTOCOL",
             converter = CommitProtocolConverter.class,
-            description = "2pc (default), or 3pc, which any majority of the shards can end.")
-    private CommitProtocol protocol = CommitProtocol.TWO_PHASE;
+            description =
+                    "2pc, or 3pc, which any majority of the shards can end. Default: by votes if possible, else 2pc.")
+    private @Nullable CommitProtocol protocol;
 
-    CommitProtocol protocol() {
-        return protocol;
+    Optional<CommitProtocol> protocol() {
+        return Optional.ofNullable(protocol);
     }
 
     TransactionOptions options(ServerOptions server, boolean isFile) {

@@ -125,7 +125,7 @@ final class CommitTour {
         table.lines().forEach(out);
         out.accept("");
         out.accept(
-                "commit=3pc is E3PC, and ran Capstan's own code here. The default, commit=2pc, does not block like the");
+                "commit=3pc is E3PC, and ran Capstan's own code here. Capstan's commit=2pc does not block like the");
         out.accept(
                 "textbook's: a replicated shard holds its decision, and it waits only while that shard has no quorum.");
     }

@@ -153,6 +153,9 @@ public enum Feature {
     /// Reads that also ask for related rows or for tickets, and the tickets in the counter of a
     /// sequence.
     READ_EXTRAS(14),
+    /// Commits by votes, and commits whose outcomes are kept for minutes. An older node could not
+    /// decode their steps.
+    COMMIT_SHORTCUTS(14),
     /// The commit that deletes a range of rows, and its record in a shard.
     CLEARED_RANGES(14),
     /// The row by which schema changes of SQL's tables run side by side. An older node would not

@@ -6,6 +6,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.Staging;
 import java.util.List;
 import java.util.Locale;
@@ -35,7 +36,8 @@ public record CommitRequest(
         boolean commitWait,
         CommitProtocol protocol,
         Optional<Staging> staging,
-        Optional<Bytes> clearsUntil)
+        Optional<Bytes> clearsUntil,
+        CommitShortcuts shortcuts)
         implements Operation {
     /// The reads and writes in one table.
     public record TablePart(TableId table, ReadWriteSet rows) {}
@@ -86,7 +88,8 @@ public record CommitRequest(
                 commitWait,
                 protocol,
                 staging,
-                Optional.empty());
+                Optional.empty(),
+                CommitShortcuts.NONE);
     }
 
     /// A two-phase commit.
@@ -107,6 +110,36 @@ public record CommitRequest(
                 after,
                 commitWait,
                 CommitProtocol.TWO_PHASE);
+    }
+
+    public CommitRequest with(CommitShortcuts chosen) {
+        return new CommitRequest(
+                attempt,
+                part,
+                isLastPart,
+                tables,
+                preparedShards,
+                after,
+                commitWait,
+                protocol,
+                staging,
+                clearsUntil,
+                chosen);
+    }
+
+    /// Whether it is the only request of its attempt, which all [CommitShortcuts] need.
+    public boolean isWhole() {
+        return part == 0
+                && isLastPart
+                && preparedShards.isEmpty()
+                && staging.isEmpty()
+                && clearsUntil.isEmpty();
+    }
+
+    /// A dropped table takes its votes along, and the other voters could not tell whether they had
+    /// committed. So all must be of one table.
+    public boolean canCommitByVotes() {
+        return isWhole() && protocol == CommitProtocol.TWO_PHASE && tables.size() == 1;
     }
 
     public long bytes() {
@@ -135,6 +168,7 @@ public record CommitRequest(
                 commitWait,
                 protocol == CommitProtocol.TWO_PHASE ? "" : ", " + protocol,
                 staging.map(step -> ", " + step).orElse("")
-                        + clearsUntil.map(end -> ", clears until " + end).orElse(""));
+                        + clearsUntil.map(end -> ", clears until " + end).orElse("")
+                        + (shortcuts.equals(CommitShortcuts.NONE) ? "" : ", " + shortcuts));
     }
 }

@@ -26,6 +26,11 @@ public sealed interface TransactionCommand extends Command {
         return Optional.empty();
     }
 
+    /// Whether the commit that the step records may be forgotten after minutes.
+    default boolean briefOutcome() {
+        return false;
+    }
+
     /// A client's plain write whose keys a split has put into several shards. Every shard checks
     /// `tag` against its dedup records, and the commit leaves one. So the write takes effect once,
     /// however often it is sent, as a transaction or not. `failedKey`: the condition on this key
@@ -39,11 +44,24 @@ public sealed interface TransactionCommand extends Command {
         }
     }
 
-    /// Asks a shard for its vote in a three-phase commit among `voters`. The vote gets a later
-    /// timestamp than `after`.
-    record VoteRequest(List<ShardId> voters, HybridTime after) {
+    /// Asks a shard for its vote among `voters`: in a three-phase commit, or if it `isBinding`, in
+    /// a commit by votes. The vote gets a later timestamp than `after`.
+    record VoteRequest(List<ShardId> voters, HybridTime after, boolean isBinding) {
         public VoteRequest {
             voters = List.copyOf(voters);
+        }
+
+        public VoteRequest(List<ShardId> voters, HybridTime after) {
+            this(voters, after, false);
+        }
+
+        @Override
+        public String toString() {
+            return "VoteRequest[voters="
+                    + voters
+                    + ", after="
+                    + after
+                    + (isBinding ? ", binding]" : "]");
         }
     }
 
@@ -110,7 +128,8 @@ public sealed interface TransactionCommand extends Command {
             List<ShardId> participants,
             HybridTime after,
             Optional<Batch> batch,
-            Optional<Bytes> clearsUntil)
+            Optional<Bytes> clearsUntil,
+            boolean briefOutcome)
             implements TransactionCommand {
         public Commit {
             participants = List.copyOf(participants);
@@ -132,7 +151,7 @@ public sealed interface TransactionCommand extends Command {
                 List<ShardId> participants,
                 HybridTime after,
                 Optional<Batch> batch) {
-            this(tag, attempt, rows, participants, after, batch, Optional.empty());
+            this(tag, attempt, rows, participants, after, batch, Optional.empty(), false);
         }
 
         @Override
@@ -146,7 +165,8 @@ public sealed interface TransactionCommand extends Command {
                     participants,
                     after,
                     batch.map(write -> ", " + write).orElse("")
-                            + clearsUntil.map(end -> ", clears until " + end).orElse(""));
+                            + clearsUntil.map(end -> ", clears until " + end).orElse("")
+                            + (briefOutcome ? ", brief" : ""));
         }
     }
 
@@ -156,8 +176,24 @@ public sealed interface TransactionCommand extends Command {
             implements TransactionCommand {}
 
     /// Writes one prepared part at `commitTime`, or discards all parts if there is no such time.
-    record Finish(RequestTag tag, Attempt attempt, Optional<HybridTime> commitTime)
+    record Finish(
+            RequestTag tag, Attempt attempt, Optional<HybridTime> commitTime, boolean briefOutcome)
             implements TransactionCommand {
+        public Finish(RequestTag tag, Attempt attempt, Optional<HybridTime> commitTime) {
+            this(tag, attempt, commitTime, false);
+        }
+
+        @Override
+        public String toString() {
+            return String.format(
+                    Locale.ROOT,
+                    "Finish[tag=%s, attempt=%s, commitTime=%s%s]",
+                    tag,
+                    attempt,
+                    commitTime,
+                    briefOutcome ? ", brief" : "");
+        }
+
         @Override
         public HybridTime after() {
             return commitTime.orElse(HybridTime.ZERO);

@@ -10,6 +10,9 @@ public record CommitBallot(long round, long owner) implements Comparable<CommitB
     /// ever proposes to commit, at a time that follows from the votes.
     public static final CommitBallot FIRST = new CommitBallot(1, 0);
 
+    /// After every ballot. A vote that has elected it follows none.
+    public static final CommitBallot LAST = new CommitBallot(Long.MAX_VALUE, 0);
+
     public CommitBallot next(long nextOwner) {
         return new CommitBallot(round + 1, nextOwner);
     }

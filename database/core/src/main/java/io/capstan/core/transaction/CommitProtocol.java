@@ -4,9 +4,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// How the shards of a transaction agree on its outcome. Both are atomic under every failure; they
-/// differ in their cost, and in which shards must be available for a commit to end.
+/// differ in their cost, and in which shards must be available for a commit to end. A small
+/// transaction that chooses neither commits by votes, in one round, and needs all its shards for
+/// that.
 public enum CommitProtocol {
-    /// Two-phase commit, the default. One of the shards decides, and the others wait for it.
+    /// Two-phase commit. One of the shards decides, and the others wait for it.
     TWO_PHASE("2pc"),
     /// Three-phase commit. Any majority of the shards can decide. Needs cluster version 10.
     THREE_PHASE("3pc");

@@ -30,6 +30,20 @@ public record CommitVote(
                 voters, votedAt, CommitBallot.FIRST, CommitBallot.NONE, Optional.empty());
     }
 
+    /// A vote in a commit by votes. No ballot changes it, so none can abort a full set of them.
+    public static CommitVote binding(List<ShardId> voters, HybridTime votedAt) {
+        return yes(voters, votedAt).elect(CommitBallot.LAST);
+    }
+
+    public boolean isBinding() {
+        return lastElected.equals(CommitBallot.LAST);
+    }
+
+    /// Whether the client may have heard of the commit already.
+    public boolean mayBeAcknowledged() {
+        return isBinding() || commitTime.isPresent();
+    }
+
     /// The state after a request to follow this ballot.
     public CommitVote elect(CommitBallot ballot) {
         if (lastElected.isAfter(ballot)) return this;
@@ -43,6 +57,7 @@ public record CommitVote(
     }
 
     public TransactionActivity.State state() {
+        if (isBinding()) return TransactionActivity.State.PREPARED;
         if (lastAttempt.equals(CommitBallot.NONE)) return TransactionActivity.State.VOTED;
         return commitTime.isPresent()
                 ? TransactionActivity.State.PRE_COMMITTED

@@ -23,6 +23,9 @@ public final class TransactionLimits {
     /// How long after its start the shards know a transaction's outcome.
     public static final Duration OUTCOME_RETENTION = Duration.ofHours(6);
 
+    /// The same for a commit with a [brief outcome][CommitShortcuts].
+    public static final Duration BRIEF_RETENTION = Duration.ofMinutes(10);
+
     /// A leader releases the locks of a transaction whose client was silent for this long.
     public static final Duration LOCK_LEASE = Duration.ofMillis(1_500);
 

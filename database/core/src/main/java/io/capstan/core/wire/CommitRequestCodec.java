@@ -11,6 +11,7 @@ import io.capstan.core.request.CommitRequest;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,6 +30,8 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
     private static final int THREE_PHASE = 2;
     private static final int STAGING = 4;
     private static final int CLEARS = 8;
+    private static final int BY_VOTES = 16;
+    private static final int BRIEF_OUTCOME = 32;
 
     @Override
     public void write(CommitRequest value, WireWriter out) {
@@ -42,7 +45,9 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
                 (value.commitWait() ? COMMIT_WAIT : 0)
                         | (value.protocol() == CommitProtocol.THREE_PHASE ? THREE_PHASE : 0)
                         | (value.staging().isPresent() ? STAGING : 0)
-                        | (value.clearsUntil().isPresent() ? CLEARS : 0));
+                        | (value.clearsUntil().isPresent() ? CLEARS : 0)
+                        | (value.shortcuts().byVotes() ? BY_VOTES : 0)
+                        | (value.shortcuts().briefOutcome() ? BRIEF_OUTCOME : 0));
         value.staging().ifPresent(staging -> StagingCodecs.STAGING.write(staging, out));
         value.clearsUntil().ifPresent(out::bytes);
     }
@@ -56,7 +61,7 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
         List<ShardId> preparedShards = ListCodec.read(in, SHARD);
         HybridTime after = TIME.read(in);
         int options = in.u8();
-        if (options > (COMMIT_WAIT | THREE_PHASE | STAGING | CLEARS))
+        if (options > (COMMIT_WAIT | THREE_PHASE | STAGING | CLEARS | BY_VOTES | BRIEF_OUTCOME))
             throw new MalformedDataException("unknown options of a commit: " + options);
         return new CommitRequest(
                 attempt,
@@ -72,6 +77,7 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
                 (options & STAGING) != 0
                         ? Optional.of(StagingCodecs.STAGING.read(in))
                         : Optional.empty(),
-                (options & CLEARS) != 0 ? Optional.of(in.bytes()) : Optional.empty());
+                (options & CLEARS) != 0 ? Optional.of(in.bytes()) : Optional.empty(),
+                new CommitShortcuts((options & BY_VOTES) != 0, (options & BRIEF_OUTCOME) != 0));
     }
 }

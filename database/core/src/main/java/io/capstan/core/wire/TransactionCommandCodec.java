@@ -38,14 +38,27 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
     /// The end of a range, followed by the `Commit` that clears it.
     private static final int COMMIT_AND_CLEAR = 12;
 
+    /// Like [#PREPARE_AND_VOTE], in a commit by votes.
+    private static final int PREPARE_AND_BIND = 13;
+
+    /// Followed by a `Commit` or `Finish` whose outcome is brief.
+    private static final int BRIEF_OUTCOME = 14;
+
     private static final Codec<Optional<Bytes>> FAILED_KEY = optional(BytesCodec.INSTANCE);
 
     @Override
     public void write(TransactionCommand value, WireWriter out) {
+        if (value.briefOutcome()) out.u8(BRIEF_OUTCOME);
         switch (value) {
             case TransactionCommand.Prepare prepare -> {
                 prepare.voteRequest()
-                        .ifPresent(vote -> VOTE_REQUEST.write(vote, out.u8(PREPARE_AND_VOTE)));
+                        .ifPresent(vote ->
+                                VOTE_REQUEST.write(
+                                        vote,
+                                        out.u8(
+                                                vote.isBinding()
+                                                        ? PREPARE_AND_BIND
+                                                        : PREPARE_AND_VOTE)));
                 out.u8(prepare.batch().isEmpty() ? PREPARE : PREPARE_BATCH);
                 RequestTagCodec.INSTANCE.write(prepare.tag(), out);
                 ATTEMPT.write(prepare.attempt(), out);
@@ -122,9 +135,9 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
     }
 
     private static TransactionCommand readCommit(
-            Optional<Bytes> clearsUntil, int kind, WireReader in) {
+            Optional<Bytes> clearsUntil, boolean briefOutcome, int kind, WireReader in) {
         if (kind != COMMIT && kind != COMMIT_BATCH)
-            throw new MalformedDataException("a command of kind " + kind + " clears a range");
+            throw new MalformedDataException("a command of kind " + kind + " is no commit");
         return new TransactionCommand.Commit(
                 RequestTagCodec.INSTANCE.read(in),
                 ATTEMPT.read(in),
@@ -132,7 +145,16 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 ListCodec.read(in, SHARD),
                 TIME.read(in),
                 kind == COMMIT ? Optional.empty() : readBatch(in),
-                clearsUntil);
+                clearsUntil,
+                briefOutcome);
+    }
+
+    private static TransactionCommand readFinish(boolean briefOutcome, WireReader in) {
+        return new TransactionCommand.Finish(
+                RequestTagCodec.INSTANCE.read(in),
+                ATTEMPT.read(in),
+                COMMIT_TIME.read(in),
+                briefOutcome);
     }
 
     private static Optional<TransactionCommand.Batch> readBatch(WireReader in) {
@@ -147,8 +169,20 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
         return switch (kind) {
             case PREPARE, PREPARE_BATCH -> readPrepare(Optional.empty(), kind, in);
             case PREPARE_AND_VOTE -> readPrepare(Optional.of(VOTE_REQUEST.read(in)), in.u8(), in);
-            case COMMIT, COMMIT_BATCH -> readCommit(Optional.empty(), kind, in);
-            case COMMIT_AND_CLEAR -> readCommit(Optional.of(in.bytes()), in.u8(), in);
+            case COMMIT, COMMIT_BATCH -> readCommit(Optional.empty(), false, kind, in);
+            case PREPARE_AND_BIND -> {
+                TransactionCommand.VoteRequest asked = VOTE_REQUEST.read(in);
+                var binding =
+                        new TransactionCommand.VoteRequest(asked.voters(), asked.after(), true);
+                yield readPrepare(Optional.of(binding), in.u8(), in);
+            }
+            case BRIEF_OUTCOME -> {
+                int next = in.u8();
+                yield next == FINISH
+                        ? readFinish(true, in)
+                        : readCommit(Optional.empty(), true, next, in);
+            }
+            case COMMIT_AND_CLEAR -> readCommit(Optional.of(in.bytes()), false, in.u8(), in);
             case STAGE ->
                     new TransactionCommand.Stage(
                             RequestTagCodec.INSTANCE.read(in),
@@ -159,11 +193,7 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
             case ABORT ->
                     new TransactionCommand.Abort(
                             RequestTagCodec.INSTANCE.read(in), ATTEMPT.read(in), ABORTED.read(in));
-            case FINISH ->
-                    new TransactionCommand.Finish(
-                            RequestTagCodec.INSTANCE.read(in),
-                            ATTEMPT.read(in),
-                            COMMIT_TIME.read(in));
+            case FINISH -> readFinish(false, in);
             case COMPLETE ->
                     new TransactionCommand.Complete(
                             RequestTagCodec.INSTANCE.read(in), ListCodec.read(in, ID));

@@ -6,11 +6,13 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.TransactionId;
 import java.util.List;
 import java.util.Optional;
@@ -54,9 +56,59 @@ class TransactionCommandCodecTest {
                         List.of(),
                         HybridTime.ZERO,
                         Optional.empty(),
-                        Optional.of(Bytes.utf8("k"))),
+                        Optional.of(Bytes.utf8("k")),
+                        false),
                 "0c016b020000000000000001020200000000000000000000000000000000030400"
                         + "0000000000000501000000000000000000000000");
+    }
+
+    @Test
+    void aRequestForABindingVoteKeepsItsBytes() {
+        var asked =
+                new TransactionCommand.VoteRequest(
+                        List.of(new ShardId(6)), new HybridTime(7), true);
+        assertBytes(
+                new TransactionCommand.Prepare(
+                        TAG,
+                        ATTEMPT,
+                        0,
+                        new ShardId(6),
+                        ReadWriteSet.EMPTY,
+                        Optional.empty(),
+                        Optional.of(asked)),
+                "0d0100000000000000060000000000000007"
+                        + "010000000000000001020200000000000000000000000000000000030400"
+                        + "0000000000000501000000000000000006000000");
+    }
+
+    @Test
+    void theStepsWithABriefOutcomeKeepTheirBytes() {
+        assertBytes(
+                new TransactionCommand.Commit(
+                        TAG,
+                        ATTEMPT,
+                        ReadWriteSet.EMPTY,
+                        List.of(),
+                        HybridTime.ZERO,
+                        Optional.empty(),
+                        Optional.empty(),
+                        true),
+                "0e020000000000000001020200000000000000000000000000000000030400"
+                        + "0000000000000501000000000000000000000000");
+        assertBytes(
+                new TransactionCommand.Finish(TAG, ATTEMPT, Optional.of(new HybridTime(7)), true),
+                "0e040000000000000001020200000000000000000000000000000000030400"
+                        + "0000000000000501010000000000000007");
+    }
+
+    @Test
+    void aCommitWithShortcutsKeepsItsBytes() {
+        var commit =
+                new CommitRequest(ATTEMPT, 0, true, List.of(), List.of(), HybridTime.ZERO, false)
+                        .with(CommitShortcuts.ALL);
+        Bytes bytes = CommitRequestCodec.INSTANCE.encode(commit);
+        assertThat(bytes.hex()).isEqualTo("0400000000000000050100010000000000000000000030");
+        assertThat(CommitRequestCodec.INSTANCE.decode(bytes)).isEqualTo(commit);
     }
 
     private static void assertBytes(TransactionCommand step, String hex) {

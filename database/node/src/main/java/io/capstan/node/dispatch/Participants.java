@@ -26,6 +26,7 @@ import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.kernel.time.CurrentTime;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.replica.DelayedAnswers;
@@ -252,6 +253,11 @@ public final class Participants implements HostPart {
         @Override
         public void requestTicks() {
             if (!ticking.contains(slot)) slot.stripe().onHost(this::startTicks);
+        }
+
+        @Override
+        public void mark(CoverageMark mark) {
+            slot.stripe().onHost(() -> requests.markReached(slot.actor.address, mark));
         }
 
         private void startTicks() {

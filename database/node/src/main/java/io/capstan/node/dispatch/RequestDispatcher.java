@@ -19,6 +19,7 @@ import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.Timer;
 import io.capstan.kernel.time.CurrentTime;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.Stripes;
@@ -194,6 +195,10 @@ public final class RequestDispatcher implements RouterContext {
         stripes.checkHost();
         Outcome outcome = to.isClient() ? NodeNameRewriter.rewrite(answer, catalog) : answer;
         if (!to.isClient() || !local.answer(to, id, outcome)) messages.sendOutcome(to, id, outcome);
+    }
+
+    void markReached(ActorAddress replica, CoverageMark mark) {
+        observer.eventPublished(replica, new ActorEvent.MarkReached(mark));
     }
 
     private void falseAnswerSeen(Accusation seen) {

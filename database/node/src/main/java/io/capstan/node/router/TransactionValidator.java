@@ -11,6 +11,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.node.catalog.Catalog;
 import java.util.Optional;
@@ -42,6 +43,10 @@ public final class TransactionValidator {
             tooEarly = catalog.versionRefusal(Feature.THREE_PHASE_COMMIT, "commit=3pc");
             if (tooEarly.isPresent()) return tooEarly;
         }
+        if (!commit.shortcuts().equals(CommitShortcuts.NONE)) {
+            tooEarly = shortcutRefusal(commit, catalog);
+            if (tooEarly.isPresent()) return tooEarly;
+        }
         if (commit.clearsUntil().isPresent()) {
             tooEarly = catalog.versionRefusal(Feature.CLEARED_RANGES, "clearing a range of rows");
             if (tooEarly.isPresent()) return tooEarly;
@@ -51,6 +56,17 @@ public final class TransactionValidator {
             if (refusal.isPresent()) return refusal;
         }
         return Optional.empty();
+    }
+
+    /// A client takes a shortcut only after it has seen the version, so this catalog is behind.
+    private static Optional<Outcome.Refused> shortcutRefusal(
+            CommitRequest commit, Catalog catalog) {
+        if (commit.shortcuts().byVotes() ? !commit.canCommitByVotes() : !commit.isWhole())
+            return Optional.of(
+                    new Outcome.Refused(
+                            ErrorCode.MALFORMED, "this commit cannot take " + commit.shortcuts()));
+        return catalog.versionRefusal(Feature.COMMIT_SHORTCUTS, "this commit")
+                .map(why -> new Outcome.Refused(ErrorCode.NOT_READY, why.message()));
     }
 
     private static boolean changesLocks(Operation operation) {

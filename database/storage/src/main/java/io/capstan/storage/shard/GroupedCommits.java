@@ -80,12 +80,26 @@ final class GroupedCommits {
         records.drainTo(batch);
     }
 
+    /// Adds all commits as groups, be it of one.
+    void drainAllTo(KvBatch batch) {
+        unwritten.sort(Comparator.comparingLong(Commit::startMillis));
+        for (int from = 0, until = 0; from < unwritten.size(); from = until) {
+            long start = unwritten.get(from).startMillis();
+            while (until < unwritten.size() && unwritten.get(until).startMillis() == start) until++;
+            put(unwritten.subList(from, until));
+        }
+        unwritten.clear();
+        records.drainTo(batch);
+    }
+
     private void write(List<Commit> group, Consumer<Commit> alone) {
         if (group.size() < 2) group.forEach(alone);
-        else
-            records.put(
-                    StoreKeys.transaction(group.getFirst().attempt().transaction()), encode(group));
+        else put(group);
         group.clear();
+    }
+
+    private void put(List<Commit> group) {
+        records.put(StoreKeys.transaction(group.getFirst().attempt().transaction()), encode(group));
     }
 
     private static Bytes encode(List<Commit> group) {

@@ -75,6 +75,11 @@ public final class PreparedParts {
         return bytes;
     }
 
+    /// The part that writes this key; staged writes are left out.
+    public Optional<PreparedPart> partWriting(Bytes key) {
+        return Optional.ofNullable(writers.get(key));
+    }
+
     /// An attempt that writes one of these keys and may commit at or before `time`.
     public Optional<Attempt> writerOf(List<Bytes> keys, HybridTime time) {
         for (Bytes key : keys) {

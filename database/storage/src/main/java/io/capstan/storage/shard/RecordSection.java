@@ -20,6 +20,11 @@ final class RecordSection {
         this.prefix = prefix;
     }
 
+    /// The records whose keys begin so, by the rest of their keys.
+    RecordSection within(Bytes keyPrefix) {
+        return new RecordSection(store, prefix.concat(keyPrefix));
+    }
+
     void forEachStored(Consumer<Bytes> record) {
         try (KvStore.Cursor cursor = store.latest().scan(prefix, prefix.prefixEnd())) {
             while (cursor.next()) record.accept(cursor.value());
@@ -39,13 +44,18 @@ final class RecordSection {
         return found;
     }
 
-    /// The last key, if it is not before `from`. Walks over all keys in between.
-    Optional<Bytes> lastStoredKeyFrom(Bytes from) {
+    /// The last key in [from, until). Walks over all of them.
+    Optional<Bytes> lastStoredKeyIn(Bytes from, Bytes until) {
         Optional<Bytes> last = Optional.empty();
-        try (KvStore.Cursor cursor = store.latest().scan(prefix.concat(from), prefix.prefixEnd())) {
+        try (KvStore.Cursor cursor =
+                store.latest().scan(prefix.concat(from), prefix.concat(until))) {
             while (cursor.next()) last = Optional.of(cursor.key());
         }
         return last.map(key -> key.slice(prefix.length(), key.length()));
+    }
+
+    long estimatedBytes(Bytes from, Bytes until) {
+        return store.estimatedBytes(prefix.concat(from), prefix.concat(until));
     }
 
     void put(Bytes key, Bytes record) {

@@ -59,12 +59,13 @@ record ShardMerge(FrozenState right) implements BoundsChange {
     }
 
     /// Groups are taken apart. The left shard may have inherited the same commits in other groups,
-    /// under the same keys.
+    /// under the same keys. Brief commits become ordinary ones.
     private Optional<InheritedOutcomes> addOutcomes(Bytes space, KvBatch batch) {
         SortedMap<Bytes, Bytes> outcomes = right.section(StoreKeys.OUTCOMES);
         right.section(StoreKeys.GROUPED_COMMITS)
                 .forEach((key, group) -> {
-                    for (GroupedCommits.Commit commit : GroupedCommits.decode(key.longAt(0), group))
+                    for (GroupedCommits.Commit commit :
+                            GroupedCommits.decode(BriefCommits.startOfGroup(key), group))
                         outcomes.put(
                                 StoreKeys.transaction(commit.attempt().transaction()),
                                 OutcomeRecord.committed(commit.attempt(), commit.time()).encode());

@@ -27,7 +27,7 @@ final class StateCursor implements KvStore.Cursor {
     private Bytes value = Bytes.EMPTY;
 
     /// Begins at the key `start`. Leaves out the outcomes of transactions that began before
-    /// `outcomesSinceMillis`.
+    /// `outcomesSinceMillis`, and the [BriefCommits] that the state has forgotten.
     StateCursor(
             KvStore.View view,
             StateLayout layout,
@@ -42,7 +42,16 @@ final class StateCursor implements KvStore.Cursor {
         Bytes groups = key(StoreKeys.GROUPED_COMMITS);
         Bytes outcomes = key(StoreKeys.OUTCOMES);
         parts.add(new Part(own, Bytes.EMPTY, groups));
-        parts.add(new Part(layout.outcomeSpaces(), groups.concat(since), groups.prefixEnd()));
+        parts.add(
+                new Part(
+                        layout.outcomeSpaces(),
+                        groups.concat(since),
+                        groups.concat(BriefCommits.PREFIX)));
+        parts.add(
+                new Part(
+                        layout.outcomeSpaces(),
+                        groups.concat(firstBriefCommit(view, layout)),
+                        groups.prefixEnd()));
         parts.add(new Part(own, groups.prefixEnd(), key(StoreKeys.LAYOUT)));
         parts.add(new Part(own, key(StoreKeys.LAYOUT).prefixEnd(), outcomes));
         parts.add(new Part(layout.outcomeSpaces(), outcomes.concat(since), outcomes.prefixEnd()));
@@ -50,6 +59,12 @@ final class StateCursor implements KvStore.Cursor {
         parts.add(
                 new Part(List.of(layout.rowSpace()), inSpace(rows.from()), inSpace(rows.until())));
         parts.add(new Part(own, key(StoreKeys.VERSIONS).prefixEnd(), END));
+    }
+
+    private static Bytes firstBriefCommit(KvStore.View view, StateLayout layout) {
+        return view.get(layout.section(StoreKeys.APPLIED))
+                .map(applied -> BriefCommits.firstKeptKey(AppliedState.decode(applied).stamp()))
+                .orElse(BriefCommits.PREFIX);
     }
 
     private static Bytes key(byte section) {

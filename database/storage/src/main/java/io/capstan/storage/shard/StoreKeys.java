@@ -37,6 +37,7 @@ import java.nio.ByteBuffer;
 /// | `z` | n | transaction, row, number | its [StagedRows] |
 /// | `t` | n | transaction: start, nonce | its outcome |
 /// | `g` | n | transaction | its commit, and others of the same start ([GroupedCommits]) |
+/// | `g` | n | `01`, transaction | the same for [BriefCommits] |
 /// | `u` | n | transaction | a commit that other shards have yet to finish |
 ///
 /// A zero byte in a routing key is written as `00 ff`, and its end as `00 01`, so that keys of

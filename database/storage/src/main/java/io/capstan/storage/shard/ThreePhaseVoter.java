@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/// A shard as a voter of three-phase commits: it votes once, and then follows ballots.
+/// A shard as a voter of three-phase commits: it votes once, and then follows ballots. In a commit
+/// by votes it follows none, and only shows its vote.
 ///
 /// Invariants
 /// 1. A shard votes yes for one list of voters, or records an abort; never both.
@@ -50,18 +51,23 @@ final class ThreePhaseVoter {
     /// for the outcome.
     TransactionResult vote(
             Attempt attempt,
-            List<ShardId> voters,
+            TransactionCommand.VoteRequest asked,
             HybridTime stamp,
             Supplier<TransactionResult> prepare) {
+        List<ShardId> voters = asked.voters();
         CommitVote earlier = votes.of(attempt).orElse(null);
         if (earlier != null)
-            return earlier.voters().equals(voters)
+            return earlier.voters().equals(voters) && earlier.isBinding() == asked.isBinding()
                     ? new TransactionResult.Voted(earlier)
                     : new TransactionResult.Blocked(attempt);
         TransactionResult result = prepare.get();
         if (result instanceof TransactionResult.Aborted) outcomes.record(attempt, result, stamp);
         if (!(result instanceof TransactionResult.Prepared)) return result;
-        return store(attempt, CommitVote.yes(voters, stamp));
+        return store(
+                attempt,
+                asked.isBinding()
+                        ? CommitVote.binding(voters, stamp)
+                        : CommitVote.yes(voters, stamp));
     }
 
     TransactionResult elect(TransactionCommand.Elect step, HybridTime stamp) {

@@ -11,6 +11,7 @@ import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.kernel.port.KvBatch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
 /// The outcomes that a shard has decided or finished. A transaction has one outcome: the attempt
 /// that committed, or the attempt up to which all are aborted. A commit among the [GroupedCommits]
 /// overrides the record of earlier aborts. Outcomes from before a split or merge are only read
-/// ([StateLayout]).
+/// ([StateLayout]). Some commits are kept only for minutes ([BriefCommits]).
 ///
 /// Invariants
 /// 1. A recorded commit never changes.
@@ -37,11 +38,11 @@ public final class TransactionOutcomes {
     private static final int MAX_RECENT = 2_048;
     private static final long PURGE_EVERY_MILLIS = 600_000;
     private static final TransactionResult FORGOTTEN =
-            new TransactionResult.Aborted(
-                    ErrorCode.FORGOTTEN,
-                    "the transaction began more than "
-                            + Durations.format(TransactionLimits.OUTCOME_RETENTION)
-                            + " ago, and its outcome is no longer kept; read the data to find out");
+            forgottenAfter(TransactionLimits.OUTCOME_RETENTION);
+    private static final TransactionResult FORGOTTEN_EARLY =
+            forgottenAfter(TransactionLimits.BRIEF_RETENTION);
+    private static final TransactionResult MARKER =
+            new TransactionResult.Aborted(ErrorCode.FORGOTTEN, "");
 
     /// Outcomes from before a split or merge, of transactions that began by `lastStartMillis`.
     private record Inherited(RecordSection records, GroupedCommits groups, long lastStartMillis) {}
@@ -51,6 +52,7 @@ public final class TransactionOutcomes {
     private final RecordSection groupRecords;
     private final RecordSection unfinishedRecords;
     private final GroupedCommits groups;
+    private final BriefCommits brief;
     private final LinkedHashMap<TransactionId, OutcomeRecord> recent = new LinkedHashMap<>();
     private final TreeMap<TransactionId, UnfinishedCommit> unfinished = new TreeMap<>();
     private long completeAfterMillis = -1;
@@ -62,6 +64,7 @@ public final class TransactionOutcomes {
         groupRecords = rows.records(space, StoreKeys.GROUPED_COMMITS);
         unfinishedRecords = rows.records(StoreKeys.UNFINISHED);
         groups = new GroupedCommits(groupRecords);
+        brief = new BriefCommits(rows);
         for (StateLayout.InheritedOutcomes each : rows.layout().inherited())
             inherited.add(
                     new Inherited(
@@ -71,10 +74,19 @@ public final class TransactionOutcomes {
                             each.lastStartMillis()));
     }
 
+    private static TransactionResult forgottenAfter(Duration retention) {
+        return new TransactionResult.Aborted(
+                ErrorCode.FORGOTTEN,
+                "the transaction began more than "
+                        + Durations.format(retention)
+                        + " ago, and its outcome is no longer kept; read the data to find out");
+    }
+
     void load(HybridTime applied) {
         completeAfterMillis = lastStoredStartMillis(applied);
         for (Inherited each : inherited)
             completeAfterMillis = Math.max(completeAfterMillis, each.lastStartMillis());
+        brief.load(completeAfterMillis);
         unfinishedRecords.forEachStored(stored -> {
             UnfinishedCommit commit = UnfinishedCommit.decode(stored);
             unfinished.put(commit.attempt().transaction(), commit);
@@ -82,11 +94,12 @@ public final class TransactionOutcomes {
     }
 
     /// The latest start among the stored outcomes that are not inherited, or else the log's time.
+    /// Brief commits count by their markers.
     long lastStoredStartMillis(HybridTime applied) {
         long last = applied.millis();
         for (RecordSection section : List.of(records, groupRecords))
             last =
-                    section.lastStoredKeyFrom(Bytes.ofLong(last))
+                    section.lastStoredKeyIn(Bytes.ofLong(last), BriefCommits.PREFIX)
                             .map(key -> key.longAt(0))
                             .orElse(last);
         return last;
@@ -102,10 +115,29 @@ public final class TransactionOutcomes {
         if (commit != null)
             return OutcomeRecord.committed(commit.attempt(), commit.time()).of(attempt);
         if (id.startMillis() < retainedSince(now)) return Optional.of(FORGOTTEN);
+        Optional<TransactionResult> known =
+                brief.find(id, now)
+                        .map(found -> OutcomeRecord.committed(found.attempt(), found.time()))
+                        .or(() -> recordOf(id))
+                        .flatMap(record -> record.of(attempt));
+        if (known.orElse(null) instanceof TransactionResult.Committed) return known;
+        return mayBeForgotten(attempt, now) ? Optional.of(FORGOTTEN_EARLY) : known;
+    }
+
+    /// Only a question about all attempts comes so late. The steps of a brief commit have expired
+    /// by then, and those of a long transaction of the same client must pass.
+    private boolean mayBeForgotten(Attempt asked, HybridTime now) {
+        TransactionId id = asked.transaction();
+        return id.startMillis() < BriefCommits.retainedSince(now)
+                && asked.equals(Attempt.all(id))
+                && recordOf(BriefCommits.markerOf(id)).isPresent();
+    }
+
+    private Optional<OutcomeRecord> recordOf(TransactionId id) {
         OutcomeRecord known = recent.get(id);
-        if (known != null) return known.of(attempt);
-        if (id.startMillis() > completeAfterMillis) return Optional.empty();
-        return stored(id).flatMap(record -> record.of(attempt));
+        return known != null || id.startMillis() > completeAfterMillis
+                ? Optional.ofNullable(known)
+                : stored(id);
     }
 
     private Optional<OutcomeRecord> stored(TransactionId id) {
@@ -129,6 +161,16 @@ public final class TransactionOutcomes {
         return Collections.unmodifiableCollection(unfinished.values());
     }
 
+    /// About how many bytes the outcomes take that are still kept at this time. Inherited ones are
+    /// left out, because no further split would make them smaller.
+    public long estimatedBytes(HybridTime now) {
+        Bytes since = Bytes.ofLong(retainedSince(now));
+        return records.estimatedBytes(since, BriefCommits.PREFIX)
+                + groupRecords.estimatedBytes(since, BriefCommits.PREFIX)
+                + groupRecords.estimatedBytes(
+                        BriefCommits.firstKeptKey(now), BriefCommits.PREFIX.prefixEnd());
+    }
+
     public boolean hasUnfinished() {
         return !unfinished.isEmpty();
     }
@@ -147,7 +189,17 @@ public final class TransactionOutcomes {
         purgeIfDue(commit.time());
     }
 
+    /// Records one of the [BriefCommits]. Returns false if it must be an ordinary outcome.
+    boolean recordBriefly(Attempt attempt, HybridTime commitTime, HybridTime now) {
+        if (!BriefCommits.accepts(attempt.transaction(), commitTime)) return false;
+        TransactionId marker = BriefCommits.markerOf(attempt.transaction());
+        if (recordOf(marker).isEmpty()) record(new Attempt(marker, 0), MARKER, now);
+        brief.add(new GroupedCommits.Commit(attempt, commitTime), now);
+        return true;
+    }
+
     private void purgeIfDue(HybridTime now) {
+        brief.purgeIfDue(now);
         if (now.millis() < nextPurgeMillis) return;
         nextPurgeMillis = now.millis() + PURGE_EVERY_MILLIS;
         Bytes firstKept = StoreKeys.transaction(new TransactionId(retainedSince(now), 0));
@@ -169,6 +221,7 @@ public final class TransactionOutcomes {
         groups.drainTo(batch, version.allows(Feature.GROUPED_COMMITS), this::storeAlone);
         records.drainTo(batch);
         unfinishedRecords.drainTo(batch);
+        brief.drainTo(batch);
     }
 
     private void storeAlone(GroupedCommits.Commit commit) {
@@ -179,6 +232,7 @@ public final class TransactionOutcomes {
 
     /// The store has all records now, so memory need not.
     void written() {
+        brief.written();
         while (recent.size() > MAX_RECENT)
             completeAfterMillis =
                     Math.max(completeAfterMillis, recent.pollFirstEntry().getKey().startMillis());

@@ -172,8 +172,7 @@ public final class TransactionStateMachine {
     private TransactionResult prepareOrVote(TransactionCommand.Prepare prepare, HybridTime stamp) {
         Attempt attempt = prepare.attempt();
         return prepare.voteRequest()
-                .map(asked ->
-                        voter.vote(attempt, asked.voters(), stamp, () -> prepare(prepare, stamp)))
+                .map(asked -> voter.vote(attempt, asked, stamp, () -> prepare(prepare, stamp)))
                 .or(() -> awaitedVote(attempt))
                 .orElseGet(() -> prepare(prepare, stamp));
     }
@@ -219,7 +218,8 @@ public final class TransactionStateMachine {
                         .orElseGet(() -> new TransactionResult.Committed(stamp, List.of()));
         if (result instanceof TransactionResult.Aborted) outcomes.record(attempt, result, stamp);
         if (!(result instanceof TransactionResult.Committed committed)) return result;
-        outcomes.recordDecidedCommit(attempt, committed);
+        if (!commit.briefOutcome() || !outcomes.recordBriefly(attempt, stamp, stamp))
+            outcomes.recordDecidedCommit(attempt, committed);
         Optional<KeyRange> cleared = rangeToClear(commit);
         if (cleared.isPresent()) rows.clear(cleared.get(), stamp, history);
         else KvStateMachine.write(commit.writes(), rows.writes(stamp, history));
@@ -262,7 +262,8 @@ public final class TransactionStateMachine {
         }
         if (parts.isEmpty()) return Result.WRITTEN;
         HybridTime time = finish.commitTime().get();
-        outcomes.record(attempt, new TransactionResult.Committed(time, List.of()), stamp);
+        if (!finish.briefOutcome() || !outcomes.recordBriefly(attempt, time, stamp))
+            outcomes.record(attempt, new TransactionResult.Committed(time, List.of()), stamp);
         KvStateMachine.write(parts.getFirst().rows().writes(), rows.writes(time, history));
         prepared.remove(parts.getFirst());
         return parts.size() > 1 ? PREPARED : Result.WRITTEN;

@@ -137,6 +137,7 @@ final class ShardFixtures {
                 List.of(),
                 HybridTime.ZERO,
                 Optional.empty(),
-                Optional.of(Bytes.utf8(until)));
+                Optional.of(Bytes.utf8(until)),
+                false);
     }
 }

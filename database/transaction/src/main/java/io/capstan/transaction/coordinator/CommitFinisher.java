@@ -8,6 +8,7 @@ import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,7 +22,7 @@ import java.util.function.Predicate;
 /// Carries decisions to the prepared shards.
 ///
 /// A shard that may be asked for the outcome of a commit keeps it as unfinished: the deciding shard
-/// of a two-phase commit, and every voter of a three-phase commit. The finisher sends `Finish` to
+/// of a two-phase commit, and every voter of the other protocols. The finisher sends `Finish` to
 /// all participants, and then `Complete` to these *keepers*. Only then may they forget the outcome,
 /// because nobody will ask any more.
 ///
@@ -61,17 +62,24 @@ final class CommitFinisher {
     }
 
     void finish(List<ShardId> keepers, UnfinishedCommit commit) {
-        finish(keepers, commit, _ -> true);
+        finish(keepers, commit, CommitShortcuts.NONE);
+    }
+
+    void finish(List<ShardId> keepers, UnfinishedCommit commit, CommitShortcuts shortcuts) {
+        finish(keepers, commit, shortcuts.briefOutcome(), _ -> true);
     }
 
     /// For participants that a coordinator has taken from its catalog, and not from the deciding
     /// shard. If one of them was split, there may be others, and the commit stays unfinished.
     void finishUnlessMoved(ShardId decider, UnfinishedCommit commit) {
-        finish(List.of(decider), commit, answer -> BoundsVersion.of(answer.position()) == 0);
+        finish(List.of(decider), commit, false, answer -> BoundsVersion.of(answer.position()) == 0);
     }
 
     private void finish(
-            List<ShardId> keepers, UnfinishedCommit commit, Predicate<Outcome.Done> counts) {
+            List<ShardId> keepers,
+            UnfinishedCommit commit,
+            boolean isBrief,
+            Predicate<Outcome.Done> counts) {
         Attempt attempt = commit.attempt();
         Invariant.check(!commit.participants().isEmpty(), "%s has no shard to finish", attempt);
         if (finishing.size() >= MAX_IN_PROGRESS || finishing.containsKey(attempt)) return;
@@ -82,6 +90,7 @@ final class CommitFinisher {
                     shard,
                     attempt,
                     Optional.of(commit.time()),
+                    isBrief,
                     counts,
                     success -> {
                         successes.add(success);
@@ -94,13 +103,14 @@ final class CommitFinisher {
     /// Writes the attempt's parts in one shard, or drops them if there is no `commitTime`. `then`
     /// runs whether that has succeeded or not.
     void finishIn(ShardId shard, Attempt attempt, Optional<HybridTime> commitTime, Runnable then) {
-        finishIn(shard, attempt, commitTime, _ -> true, _ -> then.run());
+        finishIn(shard, attempt, commitTime, false, _ -> true, _ -> then.run());
     }
 
     private void finishIn(
             ShardId shard,
             Attempt attempt,
             Optional<HybridTime> commitTime,
+            boolean isBrief,
             Predicate<Outcome.Done> counts,
             Consumer<Boolean> then) {
         if (directory.isDropped(shard)) {
@@ -109,11 +119,11 @@ final class CommitFinisher {
         }
         calls.command(
                 shard,
-                new TransactionCommand.Finish(calls.tag(), attempt, commitTime),
+                new TransactionCommand.Finish(calls.tag(), attempt, commitTime, isBrief),
                 outcome -> {
                     boolean hasMoreParts =
                             ShardCalls.resultOf(outcome) instanceof TransactionResult.Prepared;
-                    if (hasMoreParts) finishIn(shard, attempt, commitTime, counts, then);
+                    if (hasMoreParts) finishIn(shard, attempt, commitTime, isBrief, counts, then);
                     else then.accept(outcome instanceof Outcome.Done done && counts.test(done));
                 });
     }

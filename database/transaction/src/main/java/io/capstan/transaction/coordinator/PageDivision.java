@@ -156,15 +156,16 @@ final class PageDivision {
                     read.lock());
         CommitRequest commit = (CommitRequest) operation;
         return new CommitRequest(
-                commit.attempt(),
-                commit.part(),
-                commit.isLastPart(),
-                commit.tables().stream().map(part -> replaceIn(part, shares)).toList(),
-                commit.preparedShards(),
-                commit.after(),
-                commit.commitWait(),
-                commit.protocol(),
-                commit.staging());
+                        commit.attempt(),
+                        commit.part(),
+                        commit.isLastPart(),
+                        commit.tables().stream().map(part -> replaceIn(part, shares)).toList(),
+                        commit.preparedShards(),
+                        commit.after(),
+                        commit.commitWait(),
+                        commit.protocol(),
+                        commit.staging())
+                .with(commit.shortcuts());
     }
 
     private CommitRequest.TablePart replaceIn(CommitRequest.TablePart part, List<PageRead> shares) {

@@ -24,10 +24,12 @@ import io.capstan.core.trace.TraceContext;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.Outbox;
 import io.capstan.kernel.actor.Timer;
 import io.capstan.kernel.time.CurrentTime;
+import io.capstan.kernel.trace.CoverageMark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,6 +47,10 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: no two open requests have the same number, so each answer continues its own work.
 final class ShardCalls {
     static final Timer TIMER = new Timer("transactions");
+    static final Outcome TOO_LATE =
+            new Outcome.Refused(
+                    ErrorCode.FORGOTTEN,
+                    "the commit took so long that its outcome may no longer be kept; read the data to find out");
 
     /// How long one step of a commit may take; enough for an election.
     private static final long STEP_MILLIS = 4_000;
@@ -106,7 +112,7 @@ final class ShardCalls {
         return client.value() + ++lastNumber;
     }
 
-    void mark(ThreePhaseMark mark) {
+    void mark(CoverageMark mark) {
         out().publish(new ActorEvent.MarkReached(mark));
     }
 
@@ -180,7 +186,19 @@ final class ShardCalls {
     }
 
     void reply(Request request, Outcome outcome) {
-        out().reply(request.id(), outcome);
+        boolean mayBeWrong =
+                resultOf(outcome) instanceof TransactionResult.Aborted
+                        && mayBeForgottenAt(request, now().hybrid());
+        out().reply(request.id(), mayBeWrong ? TOO_LATE : outcome);
+    }
+
+    /// Whether the request is a commit with a brief outcome that shards may have forgotten by then.
+    /// Half of the retention is left for the clocks.
+    static boolean mayBeForgottenAt(Request request, HybridTime time) {
+        return request.operation() instanceof CommitRequest commit
+                && commit.shortcuts().briefOutcome()
+                && time.millis() - commit.attempt().transaction().startMillis()
+                        > TransactionLimits.BRIEF_RETENTION.toMillis() / 2;
     }
 
     void after(long millis, Runnable task) {

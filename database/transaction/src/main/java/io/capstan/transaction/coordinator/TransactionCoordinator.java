@@ -51,7 +51,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
     private final CommitFinisher finisher;
     private final FreshTimes freshTimes;
     private final TwoPhaseProtocol twoPhase;
-    private final ThreePhaseProtocol threePhase;
+    private final VotingProtocol voting;
     private final List<Runnable> recoveries = new ArrayList<>();
 
     /// `client` names the coordinator's requests; it is drawn anew for every process.
@@ -61,13 +61,13 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
         finisher = new CommitFinisher(calls, directory);
         freshTimes = new FreshTimes(calls, directory);
         twoPhase = new TwoPhaseProtocol(calls, directory, finisher);
-        threePhase = new ThreePhaseProtocol(calls, directory, finisher, twoPhase);
+        voting = new VotingProtocol(calls, directory, finisher, twoPhase);
     }
 
-    private AtomicCommit protocol(CommitProtocol chosen) {
-        return switch (chosen) {
-            case TWO_PHASE -> twoPhase;
-            case THREE_PHASE -> threePhase;
+    private AtomicCommit protocol(CommitRequest commit) {
+        return switch (commit.protocol()) {
+            case TWO_PHASE -> commit.shortcuts().byVotes() ? voting : twoPhase;
+            case THREE_PHASE -> voting;
         };
     }
 
@@ -81,7 +81,9 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
 
     /// In its next step, finds out the outcome of a prepared part.
     public void resolve(PartInDoubt doubt) {
-        recoveries.add(() -> protocol(doubt.protocol()).recover(doubt));
+        // Until it votes, a shard of a three-phase commit is its own decider.
+        AtomicCommit protocol = doubt.vote().isPresent() ? voting : twoPhase;
+        recoveries.add(() -> protocol.recover(doubt));
     }
 
     /// In its next step, finishes a commit in all its shards.
@@ -223,7 +225,9 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
                             "a commit needs at least one key, and must name each table once"));
         else if (commit.staging().isPresent())
             new StagingStep(calls, request, commit).start(commit.staging().get(), rows);
-        else protocol(commit.protocol()).commit(request, commit, rows);
+        else if (ShardCalls.mayBeForgottenAt(request, request.tag().expiry()))
+            calls.reply(request, ShardCalls.TOO_LATE);
+        else protocol(commit).commit(request, commit, rows);
     }
 
     /// The seal and the commit of a transaction whose rows are all staged.

@@ -165,7 +165,8 @@ final class TwoPhaseCommit {
                         participants,
                         after,
                         batch,
-                        commit.clearsUntil()),
+                        commit.clearsUntil(),
+                        commit.shortcuts().briefOutcome()),
                 outcome -> {
                     mayHaveCommitted = !(outcome instanceof Outcome.Refused);
                     if (outcome instanceof Outcome.Done done && !isEarlierAnswer(done))
@@ -246,7 +247,8 @@ final class TwoPhaseCommit {
     /// An earlier entry may have committed the attempt for a coordinator with other shards.
     private void finish(Outcome.Done decision, HybridTime time) {
         UnfinishedCommit unfinished = new UnfinishedCommit(commit.attempt(), time, participants);
-        if (decision.stamp().equals(time)) finisher.finish(List.of(decider), unfinished);
+        if (decision.stamp().equals(time))
+            finisher.finish(List.of(decider), unfinished, commit.shortcuts());
         else if (BoundsVersion.of(decision.position()) == 0)
             finisher.finishUnlessMoved(decider, unfinished);
     }

@@ -2,11 +2,15 @@ package io.capstan.transaction.coordinator;
 
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitVote;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/// The shards of an attempt of a three-phase commit, and their quorums.
+/// The shards that vote on an attempt, and their quorums in a three-phase commit.
 ///
 /// A quorum is a majority, or half of the voters with the first one among them. So two shards are
 /// no less available than in a two-phase commit.
@@ -21,6 +25,11 @@ record Voters(Attempt attempt, List<ShardId> shards) {
 
     List<ShardId> remaining(ShardDirectory directory) {
         return shards.stream().filter(shard -> !directory.isDropped(shard)).toList();
+    }
+
+    /// The commit timestamp, which is the same for everybody who has all votes.
+    static HybridTime timeAfter(List<CommitVote> votes) {
+        return Collections.max(votes, Comparator.comparing(CommitVote::votedAt)).votedAt().next();
     }
 
     boolean isQuorum(Set<ShardId> some, List<ShardId> remaining) {

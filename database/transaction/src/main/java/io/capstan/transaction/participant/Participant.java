@@ -47,6 +47,7 @@ public final class Participant {
     private final StagingHeartbeats heartbeats;
     private final StagedLocks stagedLocks;
     private final LockHandover handover;
+    private final FinishingParts finishing;
     private LockRequests locks;
     private boolean isLeader;
 
@@ -58,7 +59,8 @@ public final class Participant {
         waiters = new PreparedWaiters(context, heartbeats);
         programQueries = new ProgramQueries(context);
         plainReads = new PlainReads(context, waiters, programQueries);
-        snapshotReads = new SnapshotReads(context, waiters);
+        finishing = new FinishingParts(context);
+        snapshotReads = new SnapshotReads(context, waiters, finishing);
         locks = new LockRequests(context);
     }
 
@@ -73,6 +75,7 @@ public final class Participant {
         locks.submitWaiting();
         if (!leads) handover.steppedDown(locks);
         heartbeats.forgetAll();
+        finishing.forgetAll();
         if (!leads) programQueries.leaderLost();
         locks = new LockRequests(context);
         if (needsTicks()) context.requestTicks();
@@ -105,6 +108,7 @@ public final class Participant {
         Operation operation = request.operation();
         if (!isLeader) context.submit(request);
         else if (operation instanceof TransactionQuery query) transactionQuery(request, query);
+        else if (operation instanceof TransactionCommand.Finish finish) finish(request, finish);
         else if (operation instanceof TransactionCommand step) commitStep(request, step);
         else if (operation instanceof Command write) plainWrite(request, write);
         else context.submit(request);
@@ -144,6 +148,12 @@ public final class Participant {
         return read.lock().flatMap(_ -> context.store().refusal(read.target()));
     }
 
+    private void finish(Request request, TransactionCommand.Finish finish) {
+        context.submit(request);
+        List<Bytes> written = finishing.proposed(request, finish);
+        if (!written.isEmpty()) locks.unlock(finish.attempt(), written);
+    }
+
     /// Only steps before the decision can be refused.
     private void commitStep(Request request, TransactionCommand step) {
         Optional<Outcome> refusal =
@@ -156,6 +166,7 @@ public final class Participant {
         else
             heartbeats
                     .endedWriterOfReads(step)
+                    .or(() -> finishing.awaitedBy(step))
                     .ifPresentOrElse(
                             writer -> blocked(request, writer), () -> context.submit(request));
     }
@@ -246,11 +257,11 @@ public final class Participant {
                     request, new StagedReads(context).read(read.target(), read.staged().get()));
     }
 
-    /// An attempt that is pre-committed here may be acknowledged already, so the answer waits.
+    /// The answer waits for an attempt that may be acknowledged already.
     private void findOutcome(Request request, Attempt attempt) {
         CommitVotes votes = state().votes();
         Optional<Attempt> voted = votes.votedAttempt(attempt);
-        if (voted.flatMap(votes::of).flatMap(CommitVote::commitTime).isPresent())
+        if (voted.flatMap(votes::of).filter(CommitVote::mayBeAcknowledged).isPresent())
             waiters.add(voted.orElseThrow(), request, () -> findOutcome(request, attempt));
         else
             context.answer(
@@ -331,6 +342,7 @@ public final class Participant {
 
     /// The applied state has been written to the store, or replaced.
     public void stateChanged() {
+        finishing.forgetAnswered();
         waiters.retryUnblocked();
         programQueries.repeatDue();
     }

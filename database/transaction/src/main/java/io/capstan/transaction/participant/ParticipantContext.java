@@ -13,6 +13,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.kernel.time.CurrentTime;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.storage.shard.ColdReads;
 import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.ShardStore;
@@ -80,6 +81,9 @@ public interface ParticipantContext {
 
     /// The participant wants [Participant#tick] to be called.
     void requestTicks();
+
+    /// Tells the simulator that a path was reached.
+    void mark(CoverageMark mark);
 
     /// Has the node find out the part's outcome and finish it.
     void resolve(PartInDoubt part);

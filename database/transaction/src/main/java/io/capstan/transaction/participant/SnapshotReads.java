@@ -16,6 +16,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.ReadTime;
@@ -41,8 +42,10 @@ final class SnapshotReads {
     private final ParticipantContext context;
     private final PreparedWaiters waiters;
     private final ReadExtras extras;
+    private final FinishingParts finishing;
 
-    SnapshotReads(ParticipantContext context, PreparedWaiters waiters) {
+    SnapshotReads(ParticipantContext context, PreparedWaiters waiters, FinishingParts finishing) {
+        this.finishing = finishing;
         this.context = context;
         this.waiters = waiters;
         extras = new ReadExtras(context);
@@ -162,12 +165,30 @@ final class SnapshotReads {
 
         @Override
         public void run() {
+            if (answersBeforeFinish()) return;
             Optional<Attempt> blocker = moveTime();
             if (blocker.isPresent()) waiters.add(blocker.get(), request, this);
             else
                 obstacle()
                         .or(this::readOrStart)
                         .ifPresent(outcome -> context.answer(request, outcome));
+        }
+
+        /// Only for a lock whose row the commit will check by its version. Other rows are not known
+        /// yet at the commit's time.
+        private boolean answersBeforeFinish() {
+            if (!mayMove
+                    || read.extra().isPresent()
+                    || read.lock().filter(lock -> lock.mode() != LockMode.KEY_SHARED).isEmpty()
+                    || !(target instanceof RowsToRead.Keys(List<Bytes> keys))) return false;
+            List<Row> rows = finishing.rowsOf(keys);
+            if (rows.isEmpty()) return false;
+            context.mark(PassedLockMark.LOCK_PASSED_BEFORE_FINISH);
+            HybridTime committed = rows.getFirst().version();
+            time = HybridTime.max(HybridTime.max(time, context.store().appliedStamp()), committed);
+            boolean changed = !snapshot.equals(HybridTime.ZERO) && committed.isAfter(snapshot);
+            context.answer(request, answer(rows, Optional.empty(), List.of(), changed));
+            return true;
         }
 
         private Optional<Outcome> obstacle() {

@@ -3,6 +3,7 @@ package io.capstan.client.net;
 import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Row;
@@ -15,6 +16,16 @@ record FeatureCheck(CapstanClient client, Feature feature) {
     /// Whether the cluster uses the feature.
     boolean isActive(ReadOptions options) {
         return reaches(CatalogKeys.CLUSTER_VERSION, options);
+    }
+
+    /// Asks the nearest node in the background. Nothing happens without an answer.
+    void ifActive(Runnable then) {
+        var unused =
+                client.systemTable()
+                        .getAsync(CatalogKeys.CLUSTER_VERSION, ReadOptions.at(Consistency.EVENTUAL))
+                        .thenAccept(row -> {
+                            if (reaches(row)) then.run();
+                        });
     }
 
     /// Whether all nodes understand its requests. They may still answer that they are not ready.

@@ -19,6 +19,7 @@ import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.RowsToRead;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// An open transaction over any tables with `replication=raft`. It sees its own writes; others see
 /// all of them at its commit, or none. Closing it without a commit rolls it back.
@@ -45,7 +47,8 @@ public final class Transaction implements AutoCloseable {
     private final Transactions transactions;
     private final EventLoopPort port;
     private final TransactionCore core;
-    private volatile CommitProtocol protocol = CommitProtocol.TWO_PHASE;
+    private volatile @Nullable CommitProtocol protocol;
+    private volatile @Nullable CommitShortcuts shortcuts;
 
     Transaction(Transactions transactions, EventLoopPort port, TransactionCore core) {
         this.transactions = transactions;
@@ -363,10 +366,17 @@ public final class Transaction implements AutoCloseable {
         port.run(() -> core.stopWaitingIf(condition));
     }
 
-    /// Chooses how this transaction commits, at any time before it does. The default is
+    /// Chooses how this transaction commits, at any time before it does. By default a small
+    /// transaction in one table commits by votes, in one round, and any other by
     /// [CommitProtocol#TWO_PHASE].
     public void useCommitProtocol(CommitProtocol chosen) {
         protocol = Objects.requireNonNull(chosen, "the commit protocol is null");
+    }
+
+    /// For a caller that knows the cluster's version.
+    @Internal
+    public void allow(CommitShortcuts allowed) {
+        shortcuts = allowed;
     }
 
     /// Returns the commit timestamp. If the exception [is unknown][CapstanException#isUnknown], the
@@ -377,7 +387,10 @@ public final class Transaction implements AutoCloseable {
 
     public CompletionStage<HybridTime> commitAsync() {
         CommitProtocol chosen = protocol;
-        if (chosen == CommitProtocol.TWO_PHASE) return port.start(core::commit);
+        CommitShortcuts allowed =
+                Objects.requireNonNullElseGet(shortcuts, transactions::defaultShortcuts);
+        port.run(() -> core.allow(chosen == null ? allowed : allowed.withoutVotes()));
+        if (chosen == null || chosen == CommitProtocol.TWO_PHASE) return port.start(core::commit);
         return transactions
                 .ifUnderstood(chosen, () -> port.start(() -> core.commit(chosen)))
                 .whenComplete((time, failure) -> {

@@ -29,6 +29,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.TransactionActivity;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
@@ -57,6 +58,9 @@ public final class Transactions {
     private static final int MAX_LISTINGS = 20;
 
     private static final Duration LISTING_PAUSE = Duration.ofMillis(100);
+
+    /// How often a client asks whether the cluster has commits by votes, until it has.
+    private static final long VERSION_CHECK_NANOS = 10_000_000_000L;
 
     private record ShardAnswer(TableEntry table, ShardDescriptor listed, Outcome outcome) {
         ShardId shard() {
@@ -91,11 +95,14 @@ public final class Transactions {
     private volatile boolean hasClusterTime;
     private volatile boolean hasThreePhase;
     private volatile boolean hasStaging;
+    private volatile boolean hasVotes;
+    private volatile long nextVersionCheckNanos;
 
     Transactions(CapstanClient client, ClientEventLoop connection, Duration requestDeadline) {
         this.client = client;
         this.connection = connection;
         this.requestDeadline = requestDeadline;
+        nextVersionCheckNanos = connection.runtime().monotonicNanos();
         threePhase = new FeatureCheck(client, Feature.THREE_PHASE_COMMIT);
     }
 
@@ -122,6 +129,18 @@ public final class Transactions {
                 });
     }
 
+    /// Those of a commit whose program has chosen no protocol. It never waits for the cluster's
+    /// version.
+    CommitShortcuts defaultShortcuts() {
+        if (hasVotes) return CommitShortcuts.VOTES;
+        long now = connection.runtime().monotonicNanos();
+        if (now - nextVersionCheckNanos >= 0) {
+            nextVersionCheckNanos = now + VERSION_CHECK_NANOS;
+            new FeatureCheck(client, Feature.COMMIT_SHORTCUTS).ifActive(() -> hasVotes = true);
+        }
+        return CommitShortcuts.NONE;
+    }
+
     boolean canStage() {
         if (!hasStaging
                 && new FeatureCheck(client, Feature.STAGED_WRITES)
@@ -141,11 +160,12 @@ public final class Transactions {
             TableEntry table,
             List<Mutation> writes,
             CommitProtocol protocol,
+            CommitShortcuts shortcuts,
             Function<TransactionOptions, CompletionStage<HybridTime>> afterAbort) {
         long startNanos = connection.runtime().monotonicNanos();
         TransactionId id = connection.newTransactionId(clusterMillis());
         return connection
-                .submit(SmallBatch.request(id, table, writes, protocol, requestDeadline))
+                .submit(SmallBatch.request(id, table, writes, protocol, shortcuts, requestDeadline))
                 .thenCompose(result -> {
                     try {
                         Optional<HybridTime> time = SmallBatch.commitTime(id, result.outcome());

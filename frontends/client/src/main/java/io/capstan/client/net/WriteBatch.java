@@ -7,6 +7,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ public final class WriteBatch {
     private final List<TableWrite> writes = new ArrayList<>();
 
     private CommitProtocol protocol = CommitProtocol.TWO_PHASE;
+    private boolean isProtocolChosen;
 
     WriteBatch(Transactions transactions) {
         this.transactions = transactions;
@@ -45,6 +47,7 @@ public final class WriteBatch {
     /// See [Transaction#useCommitProtocol].
     public WriteBatch useCommitProtocol(CommitProtocol chosen) {
         protocol = Objects.requireNonNull(chosen, "the commit protocol is null");
+        isProtocolChosen = true;
         return this;
     }
 
@@ -72,6 +75,9 @@ public final class WriteBatch {
                                 table,
                                 rows,
                                 protocol,
+                                isProtocolChosen
+                                        ? CommitShortcuts.NONE
+                                        : transactions.defaultShortcuts(),
                                 options -> commitAsTransaction(all, options)));
     }
 
@@ -81,7 +87,7 @@ public final class WriteBatch {
                 transactions.begin(options),
                 transaction -> {
                     for (TableWrite each : all) transaction.write(each.table(), each.write());
-                    transaction.useCommitProtocol(protocol);
+                    if (isProtocolChosen) transaction.useCommitProtocol(protocol);
                     return transaction.commitAsync();
                 });
     }

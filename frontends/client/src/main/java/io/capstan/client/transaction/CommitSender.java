@@ -7,12 +7,16 @@ import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.TransactionLimits;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +29,13 @@ import java.util.Optional;
 ///
 /// Invariant: a new attempt starts only after a recorded abort.
 final class CommitSender {
+    /// A commit with more writes, keys and pages takes two phases. This limits its voters, each of
+    /// which stores the list of all, and asks them all after a failure.
+    private static final int MAX_VOTED_ROWS = 256;
+
+    /// If the commit can be sent later than this after the start, its outcome is kept for hours.
+    private static final Duration MAX_BRIEF_AGE = TransactionLimits.BRIEF_RETENTION.dividedBy(5);
+
     private final TransactionRequests requests;
     private final TransactionBuffer buffer;
     private final TransactionLocks locks;
@@ -96,19 +107,35 @@ final class CommitSender {
 
     private Promise<Optional<HybridTime>> sendPart() {
         after = HybridTime.max(after, reads.latestRead());
-        return requests.commit(
-                        new CommitRequest(
-                                requests.attempt(),
-                                nextPart,
-                                isLastPart(),
-                                parts.get(nextPart),
-                                shards,
-                                after,
-                                reads.usesCommitWait(),
-                                protocol,
-                                Optional.empty(),
-                                buffer.clearsUntil))
-                .then(this::answered);
+        var commit =
+                new CommitRequest(
+                        requests.attempt(),
+                        nextPart,
+                        isLastPart(),
+                        parts.get(nextPart),
+                        shards,
+                        after,
+                        reads.usesCommitWait(),
+                        protocol,
+                        Optional.empty(),
+                        buffer.clearsUntil,
+                        CommitShortcuts.NONE);
+        return requests.commit(commit.with(shortcutsOf(commit))).then(this::answered);
+    }
+
+    private CommitShortcuts shortcutsOf(CommitRequest commit) {
+        if (!commit.isWhole()) return CommitShortcuts.NONE;
+        return new CommitShortcuts(
+                requests.shortcuts.byVotes()
+                        && commit.canCommitByVotes()
+                        && isSmall(commit.tables().getFirst().rows()),
+                requests.shortcuts.briefOutcome()
+                        && requests.ageAfterRequest().compareTo(MAX_BRIEF_AGE) <= 0);
+    }
+
+    private static boolean isSmall(ReadWriteSet rows) {
+        return rows.writes().size() + rows.keyReads().size() + rows.pageReads().size()
+                <= MAX_VOTED_ROWS;
     }
 
     private Promise<Optional<HybridTime>> answered(Outcome outcome) {

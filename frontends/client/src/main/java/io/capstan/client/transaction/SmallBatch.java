@@ -15,6 +15,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
 import java.time.Duration;
@@ -49,6 +50,7 @@ public final class SmallBatch {
             TableEntry table,
             List<Mutation> writes,
             CommitProtocol protocol,
+            CommitShortcuts shortcuts,
             Duration deadline) {
         var part =
                 new CommitRequest.TablePart(
@@ -67,7 +69,7 @@ public final class SmallBatch {
                         table.id(),
                         ShardId.NONE,
                         List.of(Consistency.LINEARIZABLE),
-                        commit,
+                        commit.with(shortcuts),
                         TraceContext.NONE,
                         deadline)
                 .within(TransactionOptions.DEFAULT.deadline());

@@ -15,6 +15,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
@@ -491,6 +492,11 @@ public final class TransactionCore {
     /// See [io.capstan.core.request.CommitRequest#clearsUntil].
     public void clearUntil(Bytes end) {
         buffer.clearsUntil = Optional.of(end);
+    }
+
+    /// The commit takes those whose rules it meets. The cluster's version must have them.
+    public void allow(CommitShortcuts shortcuts) {
+        requests.shortcuts = shortcuts;
     }
 
     /// Ends the transaction, whatever the result. Gives the commit timestamp.

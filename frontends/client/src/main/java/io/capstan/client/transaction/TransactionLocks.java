@@ -43,7 +43,7 @@ final class TransactionLocks {
     private static final Duration RENEW_EVERY = TransactionLimits.LOCK_LEASE.dividedBy(4);
 
     /// A transaction that holds locks asks again soon at first, to find a deadlock early.
-    private static final int FIRST_POLL_MILLIS = 10;
+    private static final int FIRST_POLL_MILLIS = 50;
 
     private static final int MAX_POLL_MILLIS = 200;
 
@@ -162,7 +162,7 @@ final class TransactionLocks {
                             + describe(pending)
                             + "; retry later, or see `capstan txn list`");
         if (group != null && pollMillis >= GROUP_POLL_MILLIS) group.waitsFor(pending.blockers());
-        pollMillis = Math.min(MAX_POLL_MILLIS, pollMillis * 3 / 2);
+        pollMillis = Math.min(MAX_POLL_MILLIS, pollMillis * 2);
         ownBlockers = pending.blockers();
         report();
         return Promise.done();

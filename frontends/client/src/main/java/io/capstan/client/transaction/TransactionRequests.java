@@ -14,6 +14,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
@@ -36,6 +37,9 @@ final class TransactionRequests {
 
     /// It never commits, so it has no deadline, and a deadlock does not end it.
     boolean onlyHoldsLocks;
+
+    /// Those that its commit may take.
+    CommitShortcuts shortcuts = CommitShortcuts.NONE;
 
     private final Randomness random;
     private Attempt attempt;
@@ -67,6 +71,11 @@ final class TransactionRequests {
     private Duration remaining() {
         if (onlyHoldsLocks) return options.deadline();
         return Duration.ofNanos(deadlineNanos - port.monotonicNanos());
+    }
+
+    /// The age that the transaction can reach while its next request is repeated.
+    Duration ageAfterRequest() {
+        return options.deadline().minus(remaining()).plus(port.requestDeadline());
     }
 
     boolean isExpired() {

@@ -8,9 +8,12 @@ import io.capstan.client.transaction.TransactionCore;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.client.transaction.TransactionPort;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.serving.cluster.Cluster;
@@ -66,7 +69,7 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
         begun.whenDone(
                 transaction ->
                         begun.then(program)
-                                .then(value -> transaction.commit().map(_ -> value))
+                                .then(value -> commit(transaction).map(_ -> value))
                                 .whenDone(
                                         value -> loop.execute(() -> result.complete(value)),
                                         failure -> {
@@ -76,6 +79,11 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
                                             else failed.accept(failure);
                                         }),
                 failed);
+    }
+
+    private Promise<HybridTime> commit(TransactionCore transaction) {
+        if (view.allows(Feature.COMMIT_SHORTCUTS)) transaction.allow(CommitShortcuts.VOTES);
+        return transaction.commit();
     }
 
     @Override

@@ -50,6 +50,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
@@ -201,7 +202,8 @@ class AccessIT {
                         false,
                         CommitProtocol.TWO_PHASE,
                         Optional.empty(),
-                        Optional.of(OWN)),
+                        Optional.of(OWN),
+                        CommitShortcuts.NONE),
                 new AdminOperation.CreateTable("new", TablePolicy.DEFAULT),
                 new AdminOperation.DropTable("events"),
                 new ReadStatistics(Optional.empty(), false, NodeId.NONE),

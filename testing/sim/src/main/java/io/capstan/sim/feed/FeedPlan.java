@@ -26,7 +26,9 @@ public record FeedPlan() implements ExternalWorkload {
     /// Those of transactions: one hashed and one ordered, at times with a short `version_age`.
     @Override
     public List<TableSpec> tables(SimulationConfig drawn) {
-        return new TransactionPlan(List.of(), Isolation.SERIALIZABLE, false).tables(drawn);
+        return new TransactionPlan(
+                        List.of(), Isolation.SERIALIZABLE, TransactionPlan.Commits.TWO_PHASE)
+                .tables(drawn);
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionId;
@@ -119,6 +120,7 @@ final class FeedWriter {
                             });
         CommitProtocol protocol =
                 random.chance(0.3) ? CommitProtocol.THREE_PHASE : CommitProtocol.TWO_PHASE;
+        if (core.id().nonce() % 2 == 0) core.allow(CommitShortcuts.VOTES);
         Promise.from(() -> core.commit(protocol))
                 .whenDone(
                         time -> {

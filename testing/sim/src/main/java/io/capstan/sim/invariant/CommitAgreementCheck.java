@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Checks that all shards of a three-phase commit are told the same outcome, with the same time.
+/// Checks that all shards that vote on a commit are told the same outcome, with the same time.
 /// Clients notice a difference only if they happen to read the right rows.
 public final class CommitAgreementCheck {
     private final ViolationCollector violations;

@@ -2,13 +2,16 @@ package io.capstan.sim.simulation;
 
 import io.capstan.core.random.Randomness;
 import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import io.capstan.transaction.coordinator.ThreePhaseMark;
+import io.capstan.transaction.coordinator.VotesMark;
+import io.capstan.transaction.participant.PassedLockMark;
 
-/// Hits the nodes that run three-phase commits between their phases. A phase takes milliseconds, so
+/// Hits the nodes that run commits with votes between their phases. A phase takes milliseconds, so
 /// faults at random times would seldom leave a commit half done, and almost never two ballots.
 final class CoordinatorFaults {
     private static final long MILLI = FaultActions.MILLI;
@@ -33,7 +36,7 @@ final class CoordinatorFaults {
         hitsLeft = MAX_HITS;
     }
 
-    void markReached(ActorAddress coordinator, ThreePhaseMark mark) {
+    void markReached(ActorAddress coordinator, CoverageMark mark) {
         if (hitsLeft == 0
                 || actions.isStopped()
                 || !isBetweenPhases(mark)
@@ -44,8 +47,12 @@ final class CoordinatorFaults {
         world.nodeOf(coordinator.node()).ifPresent(this::hit);
     }
 
-    private static boolean isBetweenPhases(ThreePhaseMark mark) {
-        return mark == ThreePhaseMark.OUTCOME_PROPOSED
+    private static boolean isBetweenPhases(CoverageMark mark) {
+        return mark == VotesMark.BINDING_VOTES_REQUESTED
+                || mark == VotesMark.COMMITTED_IN_ONE_ROUND
+                || mark == VotesMark.INQUIRY_FOUND_ALL_VOTES
+                || mark == PassedLockMark.LOCK_PASSED_BEFORE_FINISH
+                || mark == ThreePhaseMark.OUTCOME_PROPOSED
                 || mark == ThreePhaseMark.COMMITTED_IN_FIRST_BALLOT
                 || mark == ThreePhaseMark.TERMINATION_COMMITTED
                 || mark == ThreePhaseMark.TERMINATION_ABORTED;

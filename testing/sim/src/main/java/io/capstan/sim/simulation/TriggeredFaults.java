@@ -9,6 +9,8 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import io.capstan.transaction.coordinator.ThreePhaseMark;
+import io.capstan.transaction.coordinator.VotesMark;
+import io.capstan.transaction.participant.PassedLockMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -130,7 +132,9 @@ final class TriggeredFaults {
 
     /// A replica has reached a coverage mark.
     void markReached(ActorAddress replica, CoverageMark mark) {
-        if (mark instanceof ThreePhaseMark step) coordinators.markReached(replica, step);
+        if (mark instanceof ThreePhaseMark
+                || mark instanceof VotesMark
+                || mark instanceof PassedLockMark) coordinators.markReached(replica, mark);
         MarkFault waiting = markFault.orElse(null);
         if (waiting == null || !waiting.mark.equals(mark)) return;
         markFault = Optional.empty();

@@ -4,18 +4,37 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.transaction.coordinator.ThreePhaseMark;
+import io.capstan.transaction.coordinator.VotesMark;
+import io.capstan.transaction.participant.PassedLockMark;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// Makes the clients of a run use transactions: which programs, at which isolation level. With
-/// `threePhase`, most of them commit in three phases, and the others in two.
-public record TransactionPlan(List<Program> programs, Isolation isolation, boolean threePhase)
+/// Makes the clients of a run use transactions: which programs, at which isolation level. Most of
+/// them commit as `commits` says, and the others in two phases.
+public record TransactionPlan(List<Program> programs, Isolation isolation, Commits commits)
         implements WorkloadPlan {
-    /// The share of the transactions that commit in three phases, in a run that has any.
+    /// The share of the transactions that commit in three phases or by votes, in a run that has
+    /// any.
     public static final double THREE_PHASE_SHARE = 0.8;
 
-    private static final String THREE_PHASE = "3pc";
+    /// A commit protocol, with the name of the workload that runs all programs with it.
+    public enum Commits {
+        TWO_PHASE("transactions", 0.3),
+        THREE_PHASE("3pc", 0.3),
+        /// With brief outcomes, and all keys in the table that has several shards.
+        BY_VOTES("votes", 0.8);
+
+        /// The share of the writes that lock their row first.
+        public final double lockedWrites;
+
+        private final String workload;
+
+        Commits(String workload, double lockedWrites) {
+            this.lockedWrites = lockedWrites;
+            this.workload = workload;
+        }
+    }
 
     /// What a transaction does.
     public enum Program {
@@ -37,13 +56,15 @@ public record TransactionPlan(List<Program> programs, Isolation isolation, boole
 
     /// Throws [IllegalArgumentException] for an unknown name. An empty level is serializable.
     static TransactionPlan parse(String workload, String level) {
-        boolean threePhase = workload.equals(THREE_PHASE);
+        Commits commits =
+                Stream.of(Commits.values())
+                        .filter(each -> each.workload.equals(workload))
+                        .findFirst()
+                        .orElse(Commits.TWO_PHASE);
         List<Program> named =
                 Stream.of(Program.values())
                         .filter(each ->
-                                threePhase
-                                        || workload.equals("transactions")
-                                        || each.label().equals(workload))
+                                workload.equals(commits.workload) || each.label().equals(workload))
                         .toList();
         if (named.isEmpty())
             throw new IllegalArgumentException(
@@ -51,11 +72,9 @@ public record TransactionPlan(List<Program> programs, Isolation isolation, boole
                             + workload
                             + "'; there are "
                             + Stream.of(Program.values()).map(Program::label).toList()
-                            + ", 'transactions' and '3pc' for all of them, 'sql', 'sql-3pc', 'sql-staged', 'sql-sessions', 'sql-locks', 'sql-conversions', 'sql-fresh', 'sql-drops', 'sql-lookups', 'sql-available', 'sql-levels', 'sql-objects' and 'nodes'");
+                            + ", 'transactions', 'votes' and '3pc' for all of them, 'sql', 'sql-3pc', 'sql-staged', 'sql-sessions', 'sql-locks', 'sql-conversions', 'sql-fresh', 'sql-drops', 'sql-lookups', 'sql-available', 'sql-levels', 'sql-objects' and 'nodes'");
         return new TransactionPlan(
-                named,
-                level.isEmpty() ? Isolation.SERIALIZABLE : parseIsolation(level),
-                threePhase);
+                named, level.isEmpty() ? Isolation.SERIALIZABLE : parseIsolation(level), commits);
     }
 
     /// Throws [IllegalArgumentException] for an unknown name.
@@ -88,15 +107,22 @@ public record TransactionPlan(List<Program> programs, Isolation isolation, boole
 
     @Override
     public List<CoverageMark> marks() {
-        return threePhase ? List.of(ThreePhaseMark.values()) : List.of();
+        return switch (commits) {
+            case TWO_PHASE -> List.of();
+            case THREE_PHASE -> List.of(ThreePhaseMark.values());
+            case BY_VOTES ->
+                    Stream.<CoverageMark>concat(
+                                    Stream.of(VotesMark.values()),
+                                    Stream.of(PassedLockMark.values()))
+                            .toList();
+        };
     }
 
     /// The command-line options.
     @Override
     public String toString() {
-        String all = threePhase ? THREE_PHASE : "transactions";
         return "--workload "
-                + (programs.size() > 1 ? all : programs.getFirst().label())
+                + (programs.size() > 1 ? commits.workload : programs.getFirst().label())
                 + " --isolation "
                 + isolation.label();
     }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /// One run of a program in a transaction, and the steps that it observed.
 final class ProgramRun {
-    private static final double LOCKED_WRITES = 0.3;
+
     private static final double UNDONE_WRITES = 0.1;
 
     final List<Step> steps = new ArrayList<>();
@@ -32,12 +32,15 @@ final class ProgramRun {
     private final KeyGroup group;
     private final Randomness random;
     private final LongSupplier uniqueValues;
+    private final double lockedWrites;
 
     ProgramRun(
             TransactionCore transaction,
             KeyGroup group,
             Randomness random,
-            LongSupplier uniqueValues) {
+            LongSupplier uniqueValues,
+            double lockedWrites) {
+        this.lockedWrites = lockedWrites;
         this.transaction = transaction;
         this.group = group;
         this.random = random;
@@ -145,7 +148,7 @@ final class ProgramRun {
     }
 
     private Promise<Bytes> getToWrite(TableKey key) {
-        return random.chance(LOCKED_WRITES) ? lock(key, LockMode.EXCLUSIVE) : get(key);
+        return random.chance(lockedWrites) ? lock(key, LockMode.EXCLUSIVE) : get(key);
     }
 
     private Promise<Bytes> get(TableKey key) {

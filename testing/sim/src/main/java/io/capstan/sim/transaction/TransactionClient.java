@@ -9,6 +9,7 @@ import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
@@ -32,15 +33,15 @@ final class TransactionClient {
     private final SimulatedPort port;
     private final TransactionRecorder recorder;
     private final Randomness random;
-    private final boolean threePhase;
+    private final TransactionPlan.Commits commits;
     private long process;
 
     TransactionClient(
             SimulatedPort port,
             TransactionRecorder recorder,
             Randomness random,
-            boolean threePhase) {
-        this.threePhase = threePhase;
+            TransactionPlan.Commits commits) {
+        this.commits = commits;
         this.port = port;
         this.recorder = recorder;
         this.random = random;
@@ -50,7 +51,7 @@ final class TransactionClient {
 
     /// A client with the same session that runs beside this one.
     TransactionClient anotherProcess() {
-        return new TransactionClient(port, recorder, random, threePhase);
+        return new TransactionClient(port, recorder, random, commits);
     }
 
     void transact(
@@ -106,7 +107,12 @@ final class TransactionClient {
 
         private void run(TransactionCore core) {
             ProgramRun program =
-                    new ProgramRun(core, group, new Randomness(programSeed), recorder::nextNumber);
+                    new ProgramRun(
+                            core,
+                            group,
+                            new Randomness(programSeed),
+                            recorder::nextNumber,
+                            commits.lockedWrites);
             steps = program.steps;
             invoked = port.monotonicNanos();
             Promise.from(onlyReads ? program::readAll : program::update)
@@ -121,10 +127,12 @@ final class TransactionClient {
             if (random.chance(NODE_CHANGES))
                 port.schedule(
                         Duration.ofNanos(random.below(10 * MILLI)), port.client()::switchNode);
-            return core.commit(
-                    threePhase && random.chance(TransactionPlan.THREE_PHASE_SHARE)
-                            ? CommitProtocol.THREE_PHASE
-                            : CommitProtocol.TWO_PHASE);
+            if (commits == TransactionPlan.Commits.TWO_PHASE
+                    || !random.chance(TransactionPlan.THREE_PHASE_SHARE)) return core.commit();
+            if (commits == TransactionPlan.Commits.THREE_PHASE)
+                return core.commit(CommitProtocol.THREE_PHASE);
+            core.allow(CommitShortcuts.ALL);
+            return core.commit();
         }
 
         private void committed(HybridTime time) {

@@ -17,6 +17,8 @@ import io.capstan.sim.workload.SimClient;
 import io.capstan.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +78,7 @@ public final class TransactionLoad implements ClientLoad {
                             new SimulatedPort(world, session, deadline, () -> false),
                             recorder,
                             random,
-                            plan.threePhase()));
+                            plan.commits()));
     }
 
     /// Tables that faults create later are not used.
@@ -108,7 +110,13 @@ public final class TransactionLoad implements ClientLoad {
                     KeyGroup.of(
                             plan.programs().get(groups.size() % plan.programs().size()),
                             groups.size(),
-                            tables));
+                            plan.commits() == TransactionPlan.Commits.BY_VOTES
+                                    ? List.of(
+                                            Collections.max(
+                                                    tables,
+                                                    Comparator.comparingInt(
+                                                            table -> table.policy().shards())))
+                                    : tables));
         for (int i = 0; i < 4; i++) startIfIdle(random.pick(clients), random.chance(READS));
     }
 

@@ -26,8 +26,8 @@ public enum Setting implements SettingDefinition {
     BYTEA_OUTPUT("bytea_output", "hex", oneOf("escape", "hex"), "How bytea is printed."),
     COMMIT(
             "capstan.commit",
-            "2pc",
-            oneOf("2pc", "3pc"),
+            "auto",
+            oneOf("auto", "2pc", "3pc"),
             "The commit protocol of transactions over several shards."),
     CONSISTENCY(
             "capstan.consistency",

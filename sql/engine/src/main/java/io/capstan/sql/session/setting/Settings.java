@@ -136,8 +136,9 @@ public final class Settings {
         };
     }
 
-    public CommitProtocol commitProtocol() {
-        return CommitProtocol.named(get(Setting.COMMIT)).orElseThrow();
+    /// Empty if the store chooses.
+    public Optional<CommitProtocol> commitProtocol() {
+        return CommitProtocol.named(get(Setting.COMMIT));
     }
 
     /// Sends the notice unless `client_min_messages` hides it.

@@ -689,11 +689,11 @@ public final class SqlTransaction {
     }
 
     /// After a failure, the caller rolls back.
-    public void commit(Supplier<CommitProtocol> protocol) {
+    public void commit(Supplier<Optional<CommitProtocol>> protocol) {
         store.freshness().pause();
         if (writesOrLocks()) {
             quorumWrites.requireNoneHeld();
-            store.useCommitProtocol(protocol.get());
+            protocol.get().ifPresent(store::useCommitProtocol);
         }
         if (protectsTables && isolation == Isolation.READ_COMMITTED)
             dependencies.passSharedFences(schema.committed(), store);

@@ -15,17 +15,16 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitVote;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Commits one attempt in three phases: every shard prepares and votes, a quorum pre-commits, and
-/// all finish. The client gets its answer after the second phase.
+/// Commits one attempt on which all its shards vote. In a commit by votes, they decide it, and the
+/// client gets its answer at once. In a three-phase commit, a quorum pre-commits before that.
 ///
 /// The commit timestamp is the first one after all votes, so all coordinators of the attempt arrive
-/// at the same. If a vote is missing, the coordinator runs [Ballots] like any voter in doubt.
+/// at the same. If a vote is missing, the coordinator runs a [VoteInquiry] or [Ballots], like any
+/// voter in doubt.
 ///
 /// Coordinators with different catalogs can divide an attempt among different voters. At most one
 /// division gets all its votes: a shard keeps the rows that it has voted for, and votes only once.
@@ -35,7 +34,7 @@ import java.util.Optional;
 ///    attempt will never vote for it. A shard that has lost these rows in a split proves nothing.
 /// 2. A commit is finished only among the voters that have voted for it.
 /// 3. The client is answered once.
-final class ThreePhaseCommit implements Ballots.Listener {
+final class VotedCommit implements Ballots.Listener {
     private final ShardCalls calls;
     private final ShardDirectory directory;
     private final CommitFinisher finisher;
@@ -54,10 +53,11 @@ final class ThreePhaseCommit implements Ballots.Listener {
     private TransactionResult.Aborted reason = TwoPhaseProtocol.ABANDONED;
     private boolean collectsVotes = true;
     private boolean mayHaveCommitted;
+    private int refusals;
     private boolean replied;
 
     /// `rows`: of all voters; empty for those that have only earlier parts.
-    ThreePhaseCommit(
+    VotedCommit(
             ShardCalls calls,
             ShardDirectory directory,
             CommitFinisher finisher,
@@ -75,8 +75,11 @@ final class ThreePhaseCommit implements Ballots.Listener {
     }
 
     void start() {
-        calls.mark(ThreePhaseMark.VOTES_REQUESTED);
-        var asked = new TransactionCommand.VoteRequest(voters.shards(), calls.timeBefore(commit));
+        calls.mark(
+                isByVotes() ? VotesMark.BINDING_VOTES_REQUESTED : ThreePhaseMark.VOTES_REQUESTED);
+        var asked =
+                new TransactionCommand.VoteRequest(
+                        voters.shards(), calls.timeBefore(commit), isByVotes());
         rows.forEach((shard, its) ->
                 calls.step(
                         request,
@@ -92,7 +95,13 @@ final class ThreePhaseCommit implements Ballots.Listener {
                         this::voted));
     }
 
+    private boolean isByVotes() {
+        return commit.shortcuts().byVotes();
+    }
+
     private void voted(Outcome outcome) {
+        if (outcome instanceof Outcome.Refused refused && refused.code() != ErrorCode.EXPIRED)
+            refusals++;
         if (!(outcome instanceof Outcome.Done done)
                 || done.result() instanceof TransactionResult.Aborted) {
             if (collectsVotes) failed(outcome);
@@ -110,11 +119,10 @@ final class ThreePhaseCommit implements Ballots.Listener {
                 return;
             }
         mayHaveCommitted = true;
-        ballots()
-                .preCommit(
-                        Collections.max(votes, Comparator.comparing(CommitVote::votedAt))
-                                .votedAt()
-                                .next());
+        if (isByVotes()) {
+            calls.mark(VotesMark.COMMITTED_IN_ONE_ROUND);
+            ended(new Ballots.End.Committed(Voters.timeAfter(votes), true));
+        } else ballots().preCommit(Voters.timeAfter(votes));
     }
 
     /// A vote of no is final. After any other failure, another coordinator may still get a yes.
@@ -123,6 +131,9 @@ final class ThreePhaseCommit implements Ballots.Listener {
         reason = ShardCalls.reasonOf(failure);
         if (reason.code() == ErrorCode.FORGOTTEN) reply(reason.asRefusal());
         else if (failure instanceof Outcome.Done) ended(new Ballots.End.Aborted());
+        else if (isByVotes())
+            new VoteInquiry(calls, voters, !votes.isEmpty(), this)
+                    .start(request.trace(), voters.remaining(directory), reason);
         else ballots().terminate();
     }
 
@@ -147,11 +158,12 @@ final class ThreePhaseCommit implements Ballots.Listener {
                 if (areVoters)
                     finisher.finish(
                             voters.shards(),
-                            new UnfinishedCommit(commit.attempt(), time, voters.shards()));
+                            new UnfinishedCommit(commit.attempt(), time, voters.shards()),
+                            commit.shortcuts());
                 replyCommitted(time);
             }
             case Ballots.End.Aborted _ -> {
-                calls.mark(ThreePhaseMark.ABORT_REPORTED);
+                if (!isByVotes()) calls.mark(ThreePhaseMark.ABORT_REPORTED);
                 finisher.discard(commit.attempt(), voters.shards());
                 reply(ShardCalls.withoutPosition(reason, HybridTime.ZERO));
             }
@@ -164,6 +176,12 @@ final class ThreePhaseCommit implements Ballots.Listener {
 
     /// A refusal speaks only for this coordinator, and never starts a new attempt.
     private Outcome inDoubt() {
+        // One vote of this request may complete those of another, which was refused elsewhere.
+        if (isByVotes() && refusals < rows.size())
+            return new Outcome.Unknown(
+                    "not all of the shards "
+                            + voters.shards()
+                            + " answer; the commit ends when they do");
         return mayHaveCommitted
                 ? new Outcome.Unknown(
                         "no majority of the shards "

@@ -19,22 +19,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Three-phase commit with quorums: [ThreePhaseCommit] runs an attempt, and a voter in doubt runs
-/// [Ballots] among the others.
+/// The protocols in which all shards vote. [VotedCommit] runs an attempt. A voter in doubt runs a
+/// [VoteInquiry] in a commit by votes, and [Ballots] in a three-phase commit.
 ///
 /// Two cases need no agreement among shards, and are left to two-phase commit: an attempt within
 /// one shard, which is one entry of its log, and a shard that has [early parts][EarlyPart] but no
 /// vote.
 ///
 /// Invariant: a node terminates an attempt for its shards by one series of ballots at a time.
-final class ThreePhaseProtocol implements AtomicCommit {
+final class VotingProtocol implements AtomicCommit {
     private final ShardCalls calls;
     private final ShardDirectory directory;
     private final CommitFinisher finisher;
     private final TwoPhaseProtocol twoPhase;
     private final Set<Attempt> terminating = new LinkedHashSet<>();
 
-    ThreePhaseProtocol(
+    VotingProtocol(
             ShardCalls calls,
             ShardDirectory directory,
             CommitFinisher finisher,
@@ -55,7 +55,7 @@ final class ThreePhaseProtocol implements AtomicCommit {
             new EarlyPart(calls, twoPhase, request, commit, rows).start();
         else if (commit.preparedShards().isEmpty() && rows.size() == 1)
             twoPhase.commit(request, commit, rows);
-        else new ThreePhaseCommit(calls, directory, finisher, request, commit, all).start();
+        else new VotedCommit(calls, directory, finisher, request, commit, all).start();
     }
 
     private static Outcome tooMany(int shards) {
@@ -63,7 +63,7 @@ final class ThreePhaseProtocol implements AtomicCommit {
                 ErrorCode.TRANSACTION_TOO_LARGE,
                 "the transaction uses "
                         + shards
-                        + " shards, and the limit of commit=3pc is "
+                        + " shards, and the limit of its protocol is "
                         + TransactionLimits.MAX_VOTERS
                         + "; use commit=2pc, or split it");
     }
@@ -75,9 +75,13 @@ final class ThreePhaseProtocol implements AtomicCommit {
         if (!doubt.mayAbort()
                 || terminating.size() >= CommitFinisher.MAX_IN_PROGRESS
                 || !terminating.add(attempt)) return;
-        calls.mark(ThreePhaseMark.TERMINATION_BY_VOTER);
         CommitVote vote = doubt.vote().orElseThrow();
         Voters voters = new Voters(attempt, vote.voters());
+        if (vote.isBinding()) {
+            inquire(voters, new Termination(doubt.shard(), voters));
+            return;
+        }
+        calls.mark(ThreePhaseMark.TERMINATION_BY_VOTER);
         Ballots ballots =
                 new Ballots(
                         calls,
@@ -88,6 +92,16 @@ final class ThreePhaseProtocol implements AtomicCommit {
                         new Termination(doubt.shard(), voters));
         ballots.observe(vote);
         ballots.terminate();
+    }
+
+    /// The voters are of one table, so one of them is gone only with all others, or after `capstan
+    /// recover` has given it up. That has finished the commits which a survivor knew of.
+    private void inquire(Voters voters, Termination termination) {
+        if (voters.remaining(directory).size() < voters.shards().size())
+            termination.ended(new Ballots.End.Aborted());
+        else
+            new VoteInquiry(calls, voters, true, termination)
+                    .start(TraceContext.NONE, voters.shards(), TwoPhaseProtocol.ABANDONED);
     }
 
     private final class Termination implements Ballots.Listener {
