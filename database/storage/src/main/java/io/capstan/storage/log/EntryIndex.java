@@ -12,6 +12,7 @@ final class EntryIndex {
 
     private long[] locations = new long[SMALLEST];
     private @Nullable Entry[] cached = new @Nullable Entry[SMALLEST];
+    private int[] weights = new int[SMALLEST];
     private long first = 1;
     private int head;
     private int size;
@@ -33,17 +34,31 @@ final class EntryIndex {
         return cached[slot(index)];
     }
 
-    void append(long place, @Nullable Entry entry) {
+    /// 0 while the entry's location is unknown.
+    int weight(long index) {
+        return weights[slot(index)];
+    }
+
+    long weightAfter(long index) {
+        long sum = 0;
+        for (int i = Math.clamp(index + 1 - first, 0, size); i < size; i++)
+            sum += weights[head + i];
+        return sum;
+    }
+
+    void append(long place, int weight, @Nullable Entry entry) {
         if (head + size == locations.length) ensureCapacity();
         locations[head + size] = place;
         cached[head + size] = entry;
+        weights[head + size] = weight;
         size++;
     }
 
     /// `entry` is kept in memory if it has not been written to its new location yet; null means
     /// that it can be read from there.
-    void move(long index, long place, @Nullable Entry entry) {
+    void move(long index, long place, int weight, @Nullable Entry entry) {
         locations[slot(index)] = place;
+        weights[slot(index)] = weight;
         if (entry != null) cached[slot(index)] = entry;
     }
 
@@ -91,6 +106,7 @@ final class EntryIndex {
         System.arraycopy(cached, head, newCached, 0, size);
         locations = newPlaces;
         cached = newCached;
+        weights = Arrays.copyOfRange(weights, head, head + capacity);
         head = 0;
     }
 }

@@ -8,7 +8,7 @@ import io.capstan.core.Invariant;
 ///   at most 1 GiB. Default 64 MiB.
 /// - `maxSegments`: if there are more segments, the entries that are still needed from the oldest
 ///   one are rewritten, so that it can be deleted. So an idle shard never keeps old segments. At
-///   least 2, default 8.
+///   least 2, default 8. [SegmentGc#maxSegments] raises it if the replicas retain more.
 /// - `reserveBytes`: reserved disk space, so that votes, truncations and deletions can still be
 ///   written when the disk is full. 0 means none. Default 8 MiB.
 /// - `cacheBytes`: how many bytes of the newest entries stay in memory, for all shards together;

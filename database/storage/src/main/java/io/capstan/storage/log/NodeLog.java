@@ -186,8 +186,7 @@ public final class NodeLog {
             scratch.clear();
             EntryCodec.INSTANCE.write(entry, scratch);
             long place = writer.put(log, LogRecordKind.ENTRY, scratch.view(0));
-            boolean configuration = entry.kind() == Entry.Kind.CONFIGURATION;
-            log.append(entry.index(), entry.term(), configuration, place, entry);
+            log.append(entry, place, /* isWritten= */ false);
             bytes += entry.weight();
         }
         if (bytes == 0) return;
@@ -296,7 +295,7 @@ public final class NodeLog {
     /// exists durably only in this log.
     public boolean wantsStoreFlush(long unflushedBytes) {
         if (unflushedBytes > options.maxUnflushedStoreBytes()) return true;
-        if (segments.count() <= options.maxSegments()) return false;
+        if (segments.count() <= segmentGc.maxSegments()) return false;
         for (ReplicaLog log : replicas.values()) if (log.waitsForStore()) return true;
         return false;
     }
@@ -322,7 +321,8 @@ public final class NodeLog {
         writer.begin();
         scratch.clear();
         EntryCodec.INSTANCE.write(entry, scratch);
-        log.move(index, writer.put(log, LogRecordKind.MOVED, scratch.view(0)), entry);
+        long place = writer.put(log, LogRecordKind.MOVED, scratch.view(0));
+        log.move(entry, place, /* isWritten= */ false);
         cache.add(log, index, index + 1, entry.weight());
         return true;
     }

@@ -76,14 +76,13 @@ final class RecordReplay {
                     "entry " + entry + " follows " + log.lastTerm() + "/" + log.lastIndex());
             return;
         }
-        boolean configuration = entry.kind() == Entry.Kind.CONFIGURATION;
-        log.append(entry.index(), entry.term(), configuration, place, null);
+        log.append(entry, place, /* isWritten= */ true);
     }
 
     private void move(ReplicaLog log, Entry entry, long place) {
         if (entry.index() <= log.previousIndex() || log.termAt(entry.index()) != entry.term())
             return;
-        log.move(entry.index(), place, null);
+        log.move(entry, place, /* isWritten= */ true);
         if (entry.kind() == Entry.Kind.CONFIGURATION) log.configurationAt(entry.index());
     }
 

@@ -33,6 +33,9 @@ public final class ReplicaLog {
     private boolean closed;
     private @Nullable String corruption;
 
+    /// The weight of the entries after `compactTo`.
+    private long retainedBytes;
+
     /// The number of records that this replica has written; the next one has this number plus one.
     private int count;
 
@@ -162,22 +165,36 @@ public final class ReplicaLog {
         hardState = state;
     }
 
-    /// Adds the next entry.
-    void append(long index, long term, boolean configuration, long place, @Nullable Entry entry) {
+    /// Adds the next entry. It stays in memory unless it `isWritten`.
+    void append(Entry entry, long place, boolean isWritten) {
+        long index = entry.index();
+        long term = entry.term();
         Invariant.check(index == lastIndex() + 1, "entry %s after %s", index, lastIndex());
         Invariant.check(term >= lastTerm(), "an entry of term %s after term %s", term, lastTerm());
-        entries.append(place, entry);
+        entries.append(place, entry.weight(), isWritten ? null : entry);
+        retain(entry.weight());
         segments.entryAdded(place);
         terms.appended(index, term);
-        if (configuration) configurations.add(index);
+        if (entry.kind() == Entry.Kind.CONFIGURATION) configurations.add(index);
     }
 
     /// The entry has been written to another location, so the first copy is no longer needed.
-    /// `entry` is the entry itself if the new copy is not written yet.
-    void move(long index, long place, @Nullable Entry entry) {
+    void move(Entry entry, long place, boolean isWritten) {
+        long index = entry.index();
+        if (index > compactTo) retain(entry.weight() - entries.weight(index));
         segments.entryRemoved(entries.location(index));
-        entries.move(index, place, entry);
+        entries.move(index, place, entry.weight(), isWritten ? null : entry);
         segments.entryAdded(place);
+    }
+
+    private void retain(long moreBytes) {
+        retainedBytes += moreBytes;
+        segments.addRetainedBytes(moreBytes);
+    }
+
+    private void retainAfter(long index) {
+        compactTo = index;
+        retain(entries.weightAfter(index) - retainedBytes);
     }
 
     void truncate(long from) {
@@ -189,18 +206,18 @@ public final class ReplicaLog {
         terms.truncate(from);
         while (!configurations.isEmpty() && configurations.getLast() >= from)
             configurations.removeLast();
-        compactTo = Math.min(compactTo, lastIndex());
+        retainAfter(Math.min(compactTo, lastIndex()));
     }
 
     void compact(long upTo) {
         Invariant.check(
                 upTo <= lastIndex(), "compacted to %s but the log ends at %s", upTo, lastIndex());
-        compactTo = Math.max(compactTo, upTo);
+        if (upTo > compactTo) retainAfter(upTo);
         removeUnneeded();
     }
 
     void cancelCompaction() {
-        compactTo = previousIndex;
+        retainAfter(previousIndex);
     }
 
     /// The store holds everything up to this index durably.
@@ -218,7 +235,7 @@ public final class ReplicaLog {
         previousIndex = index;
         previousTerm = term;
         writtenBase = index;
-        compactTo = index;
+        retainAfter(index);
         storeDurableIndex = Math.max(storeDurableIndex, index);
     }
 
@@ -240,7 +257,7 @@ public final class ReplicaLog {
         configurations.removeIf(each -> each <= index);
         previousIndex = index;
         previousTerm = term;
-        compactTo = Math.max(compactTo, index);
+        if (index > compactTo) retainAfter(index);
     }
 
     private void removeUnneeded() {
@@ -275,15 +292,24 @@ public final class ReplicaLog {
         hardState = stated.hardState().orElse(null);
         long[] kept = keptLocations(stated);
         List<Long> keptConfigurations = keptConfigurations(stated, kept);
+        int[] weights = keptWeights(stated, kept);
         reset(stated.previousIndex(), stated.previousTerm());
-        compactTo = stated.compactTo();
         storeDurableIndex = 0;
-        for (long place : kept) {
-            entries.append(place, null);
-            segments.entryAdded(place);
+        for (int i = 0; i < kept.length; i++) {
+            entries.append(kept[i], weights[i], null);
+            segments.entryAdded(kept[i]);
         }
+        retainAfter(stated.compactTo());
         terms.replace(stated.terms());
         configurations.addAll(keptConfigurations);
+    }
+
+    private int[] keptWeights(ReplicaCheckpoint stated, long[] kept) {
+        int[] weights = new int[kept.length];
+        for (int i = 0; i < kept.length; i++)
+            if (kept[i] != RecordLocation.NOWHERE)
+                weights[i] = entries.weight(stated.previousIndex() + 1 + i);
+        return weights;
     }
 
     private List<Long> keptConfigurations(ReplicaCheckpoint stated, long[] kept) {

@@ -42,9 +42,17 @@ final class SegmentGc {
         return firstNeeded() > segments.oldest() || needsRewrite();
     }
 
+    /// The limit of the options, or more if the replicas retain so much that rewriting would free
+    /// less than a third. Otherwise it would copy the same entries round and round. The oldest and
+    /// the newest segment are only partly used.
+    long maxSegments() {
+        long needed = segments.retainedBytes() * 3 / 2 / options.segmentBytes() + 2;
+        return Math.max(options.maxSegments(), needed);
+    }
+
     private boolean needsRewrite() {
         boolean stuck = exhausted && exhaustedCount == segments.count();
-        return segments.count() > options.maxSegments() && !stuck;
+        return segments.count() > maxSegments() && !stuck;
     }
 
     private long firstNeeded() {
@@ -90,7 +98,7 @@ final class SegmentGc {
 
     /// Returns the rest of the budget.
     private int rewriteOldest(ReplicaLog replica, int budget) {
-        boolean patient = segments.count() <= 2 * options.maxSegments();
+        boolean patient = segments.count() <= 2 * maxSegments();
         if (replica.corruption().isPresent()) replica.dropEntries();
         if (patient && replica.waitsForStore()) return budget;
         EntryIndex entries = replica.entries();

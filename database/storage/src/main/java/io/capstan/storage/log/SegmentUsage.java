@@ -13,6 +13,7 @@ final class SegmentUsage {
     }
 
     private final TreeMap<Long, Segment> byNumber = new TreeMap<>();
+    private long retainedBytes;
     private long lastNumber;
     private Segment last = new Segment();
 
@@ -50,6 +51,15 @@ final class SegmentUsage {
         long sum = 0;
         for (Segment segment : byNumber.values()) sum += segment.bytes;
         return sum;
+    }
+
+    /// The weight of the entries that their replicas have not compacted.
+    long retainedBytes() {
+        return retainedBytes;
+    }
+
+    void addRetainedBytes(long bytes) {
+        retainedBytes += bytes;
     }
 
     void entryAdded(long place) {

@@ -184,12 +184,52 @@ final class NodeLogTest {
         assertThat(log.replica(ONE, R).orElseThrow().lastIndex()).isEqualTo(index - 1);
     }
 
+    private int turnsUntilIdle() {
+        int turns = 0;
+        for (; turns < 500 && log.wantsFlush(); turns++) flush();
+        return turns;
+    }
+
+    /// Each retains half a segment, as after a load that has split its table.
+    private void fillTwentyShards() {
+        for (int shard = 1; shard <= 20; shard++) {
+            log.append(new ShardId(shard), R, entries(1, 9, 1, 4_000));
+            flush();
+        }
+    }
+
+    @Test
+    void entriesThatCannotFitTheLimitAreNotCopiedRoundAndRound() {
+        fillTwentyShards();
+        assertThat(turnsUntilIdle()).isZero();
+        restart();
+        assertThat(turnsUntilIdle()).isZero();
+
+        for (int shard = 2; shard <= 20; shard++) log.close(new ShardId(shard), R);
+        assertThat(turnsUntilIdle()).isLessThan(10);
+        assertThat(log.segmentCount()).isLessThanOrEqualTo(SMALL.maxSegments());
+        assertThat(read(ONE, 1, 9)).isEqualTo(entries(1, 9, 1, 4_000).entries());
+    }
+
+    @Test
+    void aLogBeyondItsLimitStaysInProportionToItsEntries() {
+        fillTwentyShards();
+        for (long index = 9; index < 400; index++) {
+            log.append(ONE, R, entries(index, index + 1, 1, 4_000));
+            log.append(ONE, R, new LogRecord.Compact(index));
+            if (log.wantsStoreFlush(0)) log.storeDurableUpTo(ONE, R, index);
+            assertThat(turnsUntilIdle()).isLessThan(100);
+            assertThat(log.segmentBytes()).isLessThan(2 * 20 * 8 * 4_000);
+        }
+    }
+
     @Test
     void smallEntriesThatAreRewrittenShareReadsButKeepNoBlockInMemory() {
         log = NodeLog.recover(disk, MANY).log();
         log.append(TWO, R, entries(1, 101, 1, 100));
         for (long index = 1; index <= 5; index++) {
             log.append(ONE, R, entries(index, index + 1, 1, 70_000));
+            log.append(ONE, R, new LogRecord.Compact(index));
             flush();
         }
         restart();
