@@ -87,9 +87,9 @@ final class BufferQueue {
         }
     }
 
-    /// Waits until the queue is empty, or the store has refused a buffer.
-    void awaitEnd() {
-        awaitAtMost(-1, Long.MAX_VALUE);
+    /// Waits until the queue is empty, the store has refused a buffer, or the time is over.
+    void awaitEnd(long nanos) {
+        awaitAtMost(-1, nanos);
     }
 
     private void writeAll() {

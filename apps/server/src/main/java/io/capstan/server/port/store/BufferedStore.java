@@ -29,8 +29,8 @@ public final class BufferedStore implements KvStore {
 
     private static final long MAX_WAIT_NANOS = 50_000_000;
 
-    /// Each makes reads a little slower. A batch that would add more waits until the buffers are
-    /// written.
+    /// Each makes reads a little slower. A batch that would add more is STALLED until the buffers
+    /// are written.
     private static final int MAX_BUFFERED_RANGES = 64;
 
     private final KvStore below;
@@ -55,16 +55,21 @@ public final class BufferedStore implements KvStore {
 
     @Override
     public WriteResult write(KvBatch batch) {
-        if (batch.deletesRange() && rangesWith(batch) > MAX_BUFFERED_RANGES) {
-            WriteResult result = writeBuffers();
-            return result == WriteResult.DONE ? below.write(batch) : result;
-        }
+        if (batch.deletesRange() && rangesWith(batch) > MAX_BUFFERED_RANGES)
+            return writeAfterBuffers(batch);
         if (batch.deletesRange() || buffer.bytes() + batch.bytes() > MAX_BYTES) startWriting();
         WriteResult room = makeRoom();
         if (room != WriteResult.DONE) return room;
         buffer.append(batch);
         if (batch.deletesRange() || buffer.bytes() >= bufferLimit) enqueue(() -> {});
         return WriteResult.DONE;
+    }
+
+    private WriteResult writeAfterBuffers(KvBatch batch) {
+        startWriting();
+        queue.awaitEnd(MAX_WAIT_NANOS);
+        if (queue.newestFirst().isEmpty()) return below.write(batch);
+        return queue.lastResult() == WriteResult.FULL ? WriteResult.FULL : WriteResult.STALLED;
     }
 
     private long rangesWith(KvBatch batch) {
@@ -98,7 +103,7 @@ public final class BufferedStore implements KvStore {
     /// Tries to empty the buffers, and waits for the result.
     public WriteResult writeBuffers() {
         startWriting();
-        queue.awaitEnd();
+        queue.awaitEnd(Long.MAX_VALUE);
         return queue.lastResult();
     }
 

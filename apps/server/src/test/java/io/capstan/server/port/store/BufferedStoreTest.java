@@ -162,6 +162,20 @@ class BufferedStoreTest {
     }
 
     @Test
+    void manyDeletedRangesDoNotMakeTheLoopWaitForAStuckWriter() {
+        List<Runnable> stuck = new ArrayList<>();
+        store = new BufferedStore(rocks, stuck::add);
+        put(KEY);
+        KvBatch ranges = new KvBatch();
+        for (int i = 0; i < 100; i++) ranges.deleteRange(KEY, KEY.prefixEnd());
+        assertThat(store.write(ranges)).isEqualTo(KvStore.WriteResult.STALLED);
+
+        stuck.forEach(Runnable::run);
+        assertThat(store.write(ranges)).isEqualTo(KvStore.WriteResult.DONE);
+        assertThat(store.latest().get(KEY)).isEmpty();
+    }
+
+    @Test
     void aStallIsBridgedUntilTheQueueIsFull() {
         nextResult = () -> KvStore.WriteResult.STALLED;
         Bytes large = Bytes.wrap(new byte[(int) BufferedStore.MAX_BYTES]);
