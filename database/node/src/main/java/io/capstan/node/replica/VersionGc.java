@@ -32,12 +32,14 @@ import org.jspecify.annotations.Nullable;
 /// Shards that do not change are not scanned. The expiry of a row that a scan has met counts as a
 /// change, and so does a [VersionHold] that has made a scan keep versions.
 public final class VersionGc implements HostPart {
-    /// The versions checked in one step, and the pause between two steps of a shard.
+    /// The versions checked in one step, and the pause between two steps of the node. A pass over
+    /// much data then takes a few percent of a core.
     private static final int VERSIONS_PER_STEP = 1_024;
 
     private static final long PAUSE_NANOS = 20_000_000L;
 
-    /// The shortest pause between two steps of the node.
+    /// Once a scan has lasted half the retention period, the due shards divide that pause, down to
+    /// this.
     private static final long NODE_PAUSE_NANOS = 5_000_000L;
 
     /// The pause while a scan has lasted longer than the retention period: the writes outrun it.
@@ -182,8 +184,9 @@ public final class VersionGc implements HostPart {
     private void takeTurn(ReplicaSlot<?> slot, int due, long nowNanos, HybridTime now) {
         ShardRun run = Objects.requireNonNull(runs.remove(slot));
         runs.put(slot, run);
-        boolean isBehind = nowNanos - run.startNanos > retention(slot).toNanos();
-        long pause = isBehind ? HURRIED_PAUSE_NANOS : Math.max(PAUSE_NANOS / due, NODE_PAUSE_NANOS);
+        double periods = (double) (nowNanos - run.startNanos) / retention(slot).toNanos();
+        boolean isBehind = periods > 1;
+        long pause = isBehind ? HURRIED_PAUSE_NANOS : pauseNanos(periods, due);
         if (isHeldBack(slot)) {
             run.wasHeldBack = true;
             endRun(slot, run, nowNanos);
@@ -199,6 +202,10 @@ public final class VersionGc implements HostPart {
                         fixHorizon(slot, run, now),
                         isBehind ? HURRIED_VERSIONS_PER_STEP : VERSIONS_PER_STEP),
                 () -> isReading = false);
+    }
+
+    private static long pauseNanos(double periods, int due) {
+        return periods < 0.5 ? PAUSE_NANOS : Math.max(PAUSE_NANOS / due, NODE_PAUSE_NANOS);
     }
 
     private boolean scheduleIfExpired(

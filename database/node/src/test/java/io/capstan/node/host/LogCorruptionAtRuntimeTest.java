@@ -19,7 +19,8 @@ class LogCorruptionAtRuntimeTest {
     /// Segments of 16 KiB, two of which are kept, and no cache.
     private static final LogOptions SMALL = new LogOptions(16 << 10, 2, 0, 0, 4 << 10, 128 << 20);
 
-    private final TestCluster world = new TestCluster(3, TestCluster.optionsKeepingEntries(32), SMALL);
+    private final TestCluster world =
+            new TestCluster(3, TestCluster.optionsKeepingEntries(32), SMALL);
     private final TestClient client = world.client();
 
     private static boolean hasLost(TestNode node, ShardId shard) {

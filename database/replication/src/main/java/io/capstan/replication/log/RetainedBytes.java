@@ -3,8 +3,8 @@ package io.capstan.replication.log;
 import io.capstan.kernel.log.Entry;
 import java.util.ArrayDeque;
 
-/// Limits the bytes of the applied entries that a log retains. Thousands of large entries would take
-/// more space than the shard itself.
+/// Limits the bytes of the applied entries that a log retains. Thousands of large entries would
+/// take more space than the shard itself.
 final class RetainedBytes {
     private static final long MAX_BYTES = 32 << 20;
     private static final int STEPS = 4;
