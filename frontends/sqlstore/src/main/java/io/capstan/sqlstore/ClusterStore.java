@@ -1,5 +1,6 @@
 package io.capstan.sqlstore;
 
+import io.capstan.sql.store.KvDirectRead;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
@@ -119,7 +120,13 @@ public final class ClusterStore implements KvDatabase {
                 onWrite);
     }
 
-    /// An ordinary snapshot includes all that this node has seen, which covers the session levels.
+    @Override
+public @Nullable KvDirectRead readDirectly(String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
+ if (!keyspaces.version.has(Feature.READ_EXTRAS)) return null;
+ return new DirectReads(client, copies, loop).send(keyspaces.table(keyspace), Bytes.ofLong(catalogVersion), request, limit);
+}
+
+/// An ordinary snapshot includes all that this node has seen, which covers the session levels.
     private static TransactionOptions options(
             Isolation isolation, boolean readOnly, @Nullable Consistency level) {
         TransactionOptions options =

@@ -110,14 +110,11 @@ final class ExpectedRowChecks {
         return page;
     }
 
-    /// The keys of an index start with its id, which is as long as that of its table.
+    
     private void readAhead(List<Bytes> keys, Bytes entry, Bytes rowPrefix) {
         if ((keys.isEmpty() && rowPrefix.isEmpty()) || !version.has(Feature.READ_EXTRAS)) return;
         transaction.readAhead(
-                new ReadExtra.RelatedRows(
-                        keys,
-                        entry.slice(0, Math.min(entry.length(), rowPrefix.length())),
-                        rowPrefix));
+                ScanConversions.related(keys, entry, rowPrefix));
     }
 
     /// Verifies what is pending, for a transaction that holds nothing. If the key is free, the same

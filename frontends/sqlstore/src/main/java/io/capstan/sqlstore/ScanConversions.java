@@ -1,5 +1,7 @@
 package io.capstan.sqlstore;
 
+import io.capstan.core.transaction.ReadExtra;
+import java.util.ArrayList;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
@@ -25,13 +27,9 @@ final class ScanConversions {
 
     static KvPage of(KvScan scan, List<Row> rows, Bytes more) {
         boolean mayHaveCopies = KeyspaceNames.belongsToSql(scan.keyspace());
-        return new KvPage(
-                rows.stream()
-                        .filter(row ->
-                                !(mayHaveCopies && VersionCopy.isCopy(row.key(), row.value())))
-                        .map(row -> new KvPage.Entry(row.key(), row.value()))
-                        .toList(),
-                more.isEmpty() ? null : more);
+        List<KvPage.Entry> entries = new ArrayList<>(rows.size());
+for (Row row : rows) if (!(mayHaveCopies && VersionCopy.isCopy(row.key(), row.value()))) entries.add(new KvPage.Entry(row.key(), row.value()));
+return new KvPage(entries, more.isEmpty() ? null : more);
     }
 
     static PartRead withoutCopies(String keyspace, PartRead read) {
@@ -42,4 +40,8 @@ final class ScanConversions {
                         .toList();
         return read.withRows(rows);
     }
+
+/// The keys of an index start with its id, which is as long as that of its table.
+static ReadExtra.RelatedRows related(List<Bytes> keys, Bytes entry, Bytes rowPrefix) {
+return new ReadExtra.RelatedRows(keys, entry.slice(0, Math.min(entry.length(), rowPrefix.length())), rowPrefix); }
 }

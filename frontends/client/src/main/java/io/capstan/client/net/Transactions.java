@@ -1,5 +1,8 @@
 package io.capstan.client.net;
 
+import io.capstan.client.ClientRequest;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.client.RequestResult;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
 import io.capstan.client.transaction.SmallBatch;
@@ -155,7 +158,13 @@ public final class Transactions {
                 new EventLoopPort(connection, requestDeadline), connection, tables, maxAge);
     }
 
-    /// Commits a [SmallBatch]. `afterAbort` takes over if its one attempt is aborted.
+    /// Sends a read that needs no transaction, because no other will follow it.
+@Internal
+public CompletionStage<Outcome> readOnce(TableId table, TransactionQuery.Read read, Duration deadline) {
+ return connection.submit(new ClientRequest(table, ShardId.NONE, List.of(Consistency.LINEARIZABLE), read, TraceContext.NONE, deadline)).thenApply(RequestResult::outcome);
+}
+
+/// Commits a [SmallBatch]. `afterAbort` takes over if its one attempt is aborted.
     CompletionStage<HybridTime> commitSmallBatch(
             TableEntry table,
             List<Mutation> writes,

@@ -1,5 +1,6 @@
 package io.capstan.sql.access;
 
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.TableContext;
@@ -19,6 +20,8 @@ public interface AccessSession extends TableContext {
     SqlCatalog catalogOfRights();
 
     CatalogNamespace namesOfRights();
+
+Database database();
 
     boolean isRowSecurityOn();
 

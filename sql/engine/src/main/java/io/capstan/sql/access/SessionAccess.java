@@ -183,7 +183,7 @@ public final class SessionAccess {
     }
 
     private Database database() {
-        return session.transaction().database();
+        return session.database();
     }
 
     private AccessList databaseAccess() {

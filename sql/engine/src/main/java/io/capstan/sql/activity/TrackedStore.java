@@ -1,5 +1,6 @@
 package io.capstan.sql.activity;
 
+import io.capstan.sql.store.KvDirectRead;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
@@ -173,4 +174,8 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     public KvCells cells(String main, WaitLimit limit) {
         return store.cells(main, limit);
     }
+
+
+@Override
+public @Nullable KvDirectRead readDirectly(String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) { return store.readDirectly(keyspace, catalogVersion, request, limit); }
 }

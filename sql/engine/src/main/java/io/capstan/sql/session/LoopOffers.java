@@ -18,10 +18,14 @@ final class LoopOffers {
     /// queues for it nearly always.
     private static final int LOCKING_WRITES_AFTER_CONFLICT = 100;
 
-    private final SessionContext context;
+    /// After a [DirectRun] has read in vain, this many queries do not try one.
+private static final int QUERIES_AFTER_VAIN_READ = 32;
+
+private final SessionContext context;
     private final TransactionState state;
     private final LoopBudget budget;
     private int lockingWritesLeft;
+private int indirectQueriesLeft;
 
     LoopOffers(SessionContext context) {
         this.context = context;
@@ -49,17 +53,20 @@ final class LoopOffers {
 
     /// Makes one pass of work that can be repeated after a [Suspension].
     void run(Runnable work, Consumer<Offer> then) {
+runUntilSuspended(() -> { work.run(); return null; }, then);
+}
+
+/// The same for work that may also return its suspension, which costs less than throwing it.
+void runUntilSuspended(Supplier<@Nullable Suspension> work, Consumer<Offer> then) {
         Suspension suspension = pass(work);
         if (suspension == null) then.accept(Offer.COMPLETED);
         else if (!suspension.whenAnswered(() -> then.accept(Offer.AGAIN)))
             then.accept(Offer.DECLINED);
     }
 
-    private @Nullable Suspension pass(Runnable work) {
+    private @Nullable Suspension pass(Supplier<@Nullable Suspension> work) {
         budget.begin(LoopBudget.Work.RUNNING);
-        try {
-            work.run();
-            return null;
+        try { return work.get();
         } catch (Suspension suspension) {
             return suspension;
         } catch (RuntimeException | StackOverflowError _) {
@@ -94,4 +101,12 @@ final class LoopOffers {
     void optimismFailed() {
         lockingWritesLeft = LOCKING_WRITES_AFTER_CONFLICT;
     }
+
+boolean mayReadDirectly() {
+if (indirectQueriesLeft == 0) return true;
+indirectQueriesLeft--;
+return false;
+}
+
+void directReadFailed() { indirectQueriesLeft = QUERIES_AFTER_VAIN_READ; }
 }

@@ -230,7 +230,14 @@ final class PlannedStatement implements PreparedStatement {
                                                 .runAsCursor(parameters, firstRows)));
     }
 
-    ShortRun beginOnLoop(@Nullable Object[] parameters, boolean last) {
+    /// Null if the statement needs a transaction.
+@Nullable DirectRun beginDirectly(@Nullable Object[] parameters, boolean last) {
+ if (!last || hint != null || context.state().isInBlock() || context.state().started() != null || !(plan instanceof RowPlan rows)) return null;
+ enter();
+ return DirectRun.of(session, rows, Objects.requireNonNull(plannedFor), parameters);
+}
+
+ShortRun beginOnLoop(@Nullable Object[] parameters, boolean last) {
         enter();
         return new ShortRun(session, this, parameters, mode(last));
     }

@@ -1,5 +1,7 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.store.Suspension;
+import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
@@ -83,7 +85,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private final ShownState shown = new ShownState(this);
     private @Nullable StatementWrites writes;
     private final TodaysRights today = new TodaysRights(this);
-    private boolean functionUsedCatalog;
+    private @Nullable DirectRun direct;
+private boolean functionUsedCatalog;
     private boolean repeatable;
     private boolean restartable;
     private final RoutineNotices routineNotices = new RoutineNotices();
@@ -174,7 +177,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public @Nullable Object policyKey(int tableOid) {
-        return state.started() == null ? null : new RowSecurityRules(access, this).key(tableOid);
+        return state.started() == null && direct == null ? null : new RowSecurityRules(access, this).key(tableOid);
     }
 
     @Override
@@ -198,7 +201,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public SqlCatalog catalogOfRights() {
-        return today.catalog();
+        return direct != null ? direct.catalog : today.catalog();
     }
 
     @Override
@@ -230,7 +233,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         access.requireUnrestricted(action);
     }
 
-    Database database() {
+    @Override
+public Database database() {
         return database;
     }
 
@@ -401,6 +405,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public CatalogNamespace names() {
+if (direct != null) return names.of(direct.catalog, access.usable(settings.parsed().searchPath()));
         SqlTransaction transaction = state.started();
         SqlCatalog catalog =
                 transaction == null
@@ -423,7 +428,16 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
-    public SqlTransaction transaction() {
+    public RowStore rowsToRead(TableDefinition table) {
+return direct != null ? direct.rows : view.reader(table, transaction().rows(table));
+}
+
+/// Lets that run stand in for a transaction. Null ends that.
+void runDirectly(@Nullable DirectRun run) { direct = run; }
+
+@Override
+public SqlTransaction transaction() {
+if (direct != null) throw Suspension.NEEDS_THREAD;
         return Objects.requireNonNull(state.started(), "no statement is running");
     }
 

@@ -20,7 +20,7 @@ final class ShortRun {
     /// A statement that needs more passes, or has a larger result, goes on in a thread.
     private static final int MAX_PASSES = 12;
 
-    private static final long MAX_RESULT_BYTES = 64 << 10;
+    static final long MAX_RESULT_BYTES = 64 << 10;
 
     private final EngineSession session;
     private final StatementRunner runner;

@@ -33,7 +33,8 @@ final class StatementPortal implements Portal {
     /// When it began, by a clock that stands still while the session waits for its client.
     private long startMicros;
 
-    private @Nullable ShortRun shortRun;
+    private @Nullable DirectRun directRun;
+private @Nullable ShortRun shortRun;
 
     StatementPortal(
             PlannedStatement statement,
@@ -75,25 +76,41 @@ final class StatementPortal implements Portal {
                 || (offers.isPossible()
                         && firstRows == 0
                         && parameterBytes <= MAX_SHORT_PARAMETER_BYTES))
-            offers.run(this::passOnLoop, then);
+            offers.runUntilSuspended(this::passOnLoop, then);
         else then.accept(Offer.DECLINED);
     }
 
     /// BEGIN, COMMIT and ROLLBACK only do here what would wait, and run in [#next].
-    private void passOnLoop() {
+    private @Nullable Suspension passOnLoop() {
         context.activity().begin(query);
         begin();
         TransactionStatus status = context.state().status();
         Statement syntax = statement.syntax();
-        if (syntax instanceof TransactionControl.Begin) return;
-        if (!(syntax instanceof TransactionControl)) runOnLoop();
-        else if (status == TransactionStatus.IDLE) throw Suspension.NEEDS_THREAD;
+        if (syntax instanceof TransactionControl.Begin) return null;
+        if (!(syntax instanceof TransactionControl)) return runOnLoop();
+if (status == TransactionStatus.IDLE) throw Suspension.NEEDS_THREAD;
         else if (status == TransactionStatus.IN_BLOCK
                 && syntax instanceof TransactionControl.Commit) offers.commit();
         else offers.rollback();
+return null;
     }
 
-    private void runOnLoop() {
+    private @Nullable Suspension runOnLoop() {
+if (shortRun == null && result == null) {
+ if (directRun == null) {
+ directRun = statement.beginDirectly(parameters, lastBeforeSync);
+ Suspension sent = directRun == null ? null : directRun.send();
+ if (sent != null) return sent;
+ } else {
+ StatementResult rows = directRun.finish();
+ if (rows != null) result = statement.hasRun(rows);
+ }
+}
+if (shortRun != null || result == null) runInTransaction();
+return null;
+}
+
+private void runInTransaction() {
         if (shortRun == null) shortRun = statement.beginOnLoop(parameters, lastBeforeSync);
         if (result == null) result = statement.hasRun(shortRun.passOnLoop());
         if (lastBeforeSync && !context.state().isInBlock()) offers.commit();
@@ -160,7 +177,8 @@ final class StatementPortal implements Portal {
     private void end() {
         ended = true;
         parameters = new Object[0];
-        shortRun = null;
+        directRun = null;
+shortRun = null;
         context.accounting().recount();
     }
 }

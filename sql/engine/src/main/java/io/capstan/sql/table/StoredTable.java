@@ -319,11 +319,7 @@ public final class StoredTable
         return new StoredTableReader(
                 this,
                 past == null
-                        ? ((TableContext) context)
-                                .view()
-                                .reader(
-                                        definition,
-                                        ((TableContext) context).transaction().rows(definition))
+                        ? ((TableContext) context).rowsToRead(definition)
                         : past.rows(definition),
                 fetchSize,
                 context.memory(),

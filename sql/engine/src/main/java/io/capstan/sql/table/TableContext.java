@@ -1,5 +1,6 @@
 package io.capstan.sql.table;
 
+import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.schema.TableDefinition;
@@ -19,7 +20,10 @@ public interface TableContext extends StatementContext {
     /// That of the innermost running statement.
     StatementView view();
 
-    Sequences sequences();
+    /// The table as the running statement sees it.
+RowStore rowsToRead(TableDefinition table);
+
+Sequences sequences();
 
     /// As they were when the statement first asked.
     List<KvShards.Shard> shardsOf(Keyspace keyspace);

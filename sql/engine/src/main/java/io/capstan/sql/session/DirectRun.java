@@ -1,0 +1,101 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.store.Suspension;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.error.SqlException;
+import java.util.Objects;
+import io.capstan.sql.session.setting.Settings;
+import java.util.function.Supplier;
+import io.capstan.core.consistency.Consistency;
+import java.time.Duration;
+import java.util.Optional;
+import io.capstan.sql.store.ReadSession;
+import org.jspecify.annotations.Nullable;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.table.transaction.DirectRows;
+import io.capstan.sql.store.KvDirectRead;
+/// One run of a query on one table with a single read, and without a transaction.
+///
+/// The plan first runs on an [empty table][DirectRows], which shows what it reads, and then on the answer. It reports no errors: after any surprise the statement begins anew as a [ShortRun].
+final class DirectRun {
+    private static final ReadSession.Receipt RECEIPT = new ReadSession.Receipt(Consistency.LINEARIZABLE, Optional.of(Duration.ZERO));
+
+    final SqlCatalog catalog;
+    final DirectRows rows;
+    private final SessionContext context;
+    private final LoopOffers offers;
+    private final RowPlan plan;
+    private final CatalogNamespace plannedFor;
+    private final @Nullable Object[] parameters;
+    private final long catalogVersion;
+    private @Nullable KvDirectRead read;
+
+    private DirectRun(EngineSession session, RowPlan plan, CatalogNamespace plannedFor, @Nullable Object[] parameters, TableDefinition table) {
+        this.plan = plan;
+        this.plannedFor = plannedFor;
+        this.parameters = parameters;
+        context = session.context();
+        offers = session.offers();
+        SqlCatalog committed = context.database().cachedCatalog();
+        catalogVersion = committed.version();
+        catalog = context.database().temporary().over(committed);
+        rows = new DirectRows(table);
+    }
+
+    static @Nullable DirectRun of(EngineSession session, RowPlan plan, CatalogNamespace plannedFor, @Nullable Object[] parameters) {
+        TableDefinition table = plan.directTable();
+        Settings settings = session.context().settings();
+        return table != null && settings.isolation() == Isolation.READ_COMMITTED && settings.parsed().level() == null && session.offers().mayReadDirectly()
+            ? new DirectRun(session, plan, plannedFor, parameters, table) : null;
+    }
+
+    /// Returns what to wait for, or null if it has sent nothing.
+    @Nullable Suspension send() {
+        context.state().cursors().detachRunning(context.memoryLimitBytes());
+        context.beginAttempt(true);
+        read = this.<KvDirectRead>orNull(this::findAndSend);
+        return read == null ? null : read.suspension();
+    }
+
+    private @Nullable KvDirectRead findAndSend() {
+        if (!context.names().equals(plannedFor) || plan.isOutdated()) return null;
+        var _ = plan.openWithoutTransaction(parameters).next();
+        KvDirectRead.Request request = rows.request();
+        Database database = context.database();
+        return request == null ? null : database.store().readDirectly(database.keyspace(), catalogVersion, request, context.deadline());
+    }
+
+    /// Null if the read was not enough.
+    @Nullable StatementResult finish() {
+        StatementResult result = this.<StatementResult>orNull(this::compute);
+        if (result == null) offers.directReadFailed();
+        return result;
+    }
+
+    private @Nullable StatementResult compute() {
+        KvDirectRead.Answer answer = Objects.requireNonNull(read).answer();
+        if (answer == null) return null;
+        rows.answerWith(answer);
+        context.database().reads().beginStatement();
+        context.database().reads().answered(RECEIPT);
+        StatementResult result = StatementResult.counting("SELECT", plan.openWithoutTransaction(parameters));
+        result.bufferAll(ShortRun.MAX_RESULT_BYTES);
+        context.state().cursors().setRunning(result);
+        return result;
+    }
+
+    private <T> @Nullable T orNull(Supplier<@Nullable T> pass) {
+        context.runDirectly(this);
+        try {
+            return pass.get();
+        } catch (Suspension | SqlException | KvException _) {
+            return null;
+        } finally {
+            context.runDirectly(null);
+        }
+    }
+}

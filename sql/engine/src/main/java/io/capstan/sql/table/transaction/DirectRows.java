@@ -1,0 +1,110 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.sql.store.ScanSource;
+import io.capstan.sql.store.Suspension;
+import io.capstan.core.transaction.RowsToRead;
+import io.capstan.core.request.Request;
+import io.capstan.etcd.keyspace.Answer;
+import io.capstan.sql.schema.TableDefinition;
+import java.util.ArrayList;
+import java.util.Map;
+import io.capstan.sql.store.KvPendingPart;
+import io.capstan.sql.relation.RowLock;
+import java.util.Objects;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvPage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Collections;
+import io.capstan.core.Bytes;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.store.KvDirectRead;
+/// A table for a query that tries to do with one [KvDirectRead]. At first it seems empty, and notes what it is asked. Then it has the answer to that. Every other call ends with a [Suspension].
+public final class DirectRows implements RowStore {
+    private static final int MAX_KEYS = 128;
+
+    private final TableDefinition table;
+    private KvDirectRead.@Nullable Request request;
+    private KvDirectRead.@Nullable Answer answer;
+    private boolean readsEntries;
+
+    public DirectRows(TableDefinition table) {
+        this.table = table;
+    }
+
+    public KvDirectRead.@Nullable Request request() {
+        return request;
+    }
+
+    public void answerWith(KvDirectRead.Answer found) {
+        answer = found;
+    }
+
+    @Override
+    public List<@Nullable Bytes> getAll(List<Bytes> keys) {
+        if (answer == null) {
+            if (!keys.isEmpty()) ask(keys, null);
+            return Collections.<@Nullable Bytes>nCopies(keys.size(), null);
+        }
+        List<@Nullable Bytes> values = new ArrayList<>(keys.size());
+        for (Bytes key : keys) {
+            Bytes value = answer.values().get(key);
+            if (value == null && !answer.values().containsKey(key)) throw Suspension.NEEDS_THREAD;
+            values.add(value);
+        }
+        return values;
+    }
+
+    @Override
+    public List<@Nullable Bytes> getEntries(List<Bytes> keys) {
+        readsEntries = true;
+        return getAll(keys);
+    }
+
+    @Override
+    public ScanSource forPlan(boolean readsRows) {
+        readsEntries = readsRows;
+        return this;
+    }
+
+    @Override
+    public KvPage scan(KvScan scan) {
+        if (scan.continuation() != null) throw Suspension.NEEDS_THREAD;
+        if (answer == null) {
+            ask(List.of(), scan);
+            return new KvPage(List.of(), null);
+        }
+        if (request == null || !scan.equals(request.scan())) throw Suspension.NEEDS_THREAD;
+        return Objects.requireNonNull(answer.page());
+    }
+
+    private void ask(List<Bytes> keys, @Nullable KvScan scan) {
+        if (request != null || keys.size() > MAX_KEYS) throw Suspension.NEEDS_THREAD;
+        request = new KvDirectRead.Request(List.copyOf(keys), scan, readsEntries ? StorageKeys.prefix(table.storage().id()) : Bytes.EMPTY);
+    }
+
+    @Override
+    public boolean scansAtShards() {
+        return true;
+    }
+
+    @Override
+    public KvPendingPart startScan(RowsToRead.Part part) {
+        throw Suspension.NEEDS_THREAD;
+    }
+
+    @Override
+    public KvPage scanVerified(KvScan scan) {
+        throw Suspension.NEEDS_THREAD;
+    }
+
+    @Override
+    public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
+        throw Suspension.NEEDS_THREAD;
+    }
+
+    @Override
+    public void write(Map<Bytes, @Nullable Bytes> values) {
+        throw Suspension.NEEDS_THREAD;
+    }
+}

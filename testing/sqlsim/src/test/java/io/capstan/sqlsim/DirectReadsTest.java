@@ -1,0 +1,61 @@
+package io.capstan.sqlsim;
+
+import io.capstan.sqlsim.process.SqlConnection;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.List;
+import io.capstan.sqlsim.process.SqlProcess;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.api.Test;
+/// Queries that run with one read, and without a transaction. Each is prepared, and has run before.
+class DirectReadsTest extends SimulatedSqlCases {
+    private static final String BY_KEY = "select v from t where id = $1";
+    private static final String BY_INDEX = "select v from t where k = $1 order by v";
+
+    private SqlConnection reader;
+    private SqlConnection other;
+
+    @BeforeEach
+    void readOnce() {
+        other = connect(2);
+        run(other, "create table t (id bigint primary key, k bigint, v int)", "create index on t (k)", "insert into t values (1, 1, 10), (2, 1, 20)", "create role guest", "grant select on t to guest");
+        SqlProcess process = connect(1).process();
+        reader = on(process, () -> new SqlConnection(process, "capstan", 9, true, _ -> {}).offeringOnLoop());
+        run(reader, "set role guest");
+        assertThat(query(BY_KEY)).containsExactly(10L);
+        assertThat(query(BY_INDEX)).containsExactly(10L, 20L);
+    }
+
+    @Test
+    void aQuerySeesATruncationThroughAnotherNode() {
+        run(other, "truncate t");
+        assertThat(query(BY_KEY)).isEmpty();
+    }
+
+    @Test
+    void aQueryFindsRowsThatHaveLeftTheShardOfTheirIndex() {
+        run(other, "alter table t split at values (2)", "update t set v = v + 1");
+        assertThat(query(BY_INDEX)).containsExactly(11L, 21L);
+    }
+
+    @Test
+    void aQueryFollowsRolesPoliciesAndPrivileges() {
+        run(reader, "reset role", "alter table t enable row level security", "create policy small on t using (v < 15)");
+        assertThat(query(BY_INDEX)).containsExactly(10L, 20L);
+        run(reader, "set role guest");
+        assertThat(query(BY_INDEX)).containsExactly(10L);
+        run(reader, "reset role", "alter table t disable row level security", "revoke select on t from guest");
+        assertThat(query(BY_KEY)).containsExactly(10L);
+        run(reader, "set role guest");
+        assertThatThrownBy(() -> query(BY_KEY)).hasMessageContaining("permission denied");
+    }
+
+    @Test
+    void anErrorOnTheEmptyTableIsNotReported() {
+        assertThat(query("select 2 / count(*) from t where k = $1")).containsExactly(1L);
+    }
+
+    private List<Long> query(String sql) {
+        return on(reader.process(), () -> reader.execute(sql, 1L)).numbers();
+    }
+}
