@@ -14,6 +14,7 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvIngest;
+import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +67,11 @@ final class ClusterIngest implements KvIngest {
         Expiry kept = expiry instanceof Expiry.None ? new Expiry.At(HybridTime.MAX) : expiry;
         run(() ->
                 blocks.add(new Mutation.Put(key, value, Bytes.EMPTY, hasTtl ? kept : Expiry.NONE)));
+    }
+
+    @Override
+    public void putAll(List<KvPage.Entry> rows) {
+        run(() -> rows.forEach(row -> blocks.add(new Mutation.Put(row.key(), row.value()))));
     }
 
     @Override

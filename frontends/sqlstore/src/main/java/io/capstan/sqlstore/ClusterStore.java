@@ -1,6 +1,5 @@
 package io.capstan.sqlstore;
 
-import io.capstan.sql.store.KvDirectRead;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
@@ -34,6 +33,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvDirectRead;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
@@ -121,12 +121,14 @@ public final class ClusterStore implements KvDatabase {
     }
 
     @Override
-public @Nullable KvDirectRead readDirectly(String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
- if (!keyspaces.version.has(Feature.READ_EXTRAS)) return null;
- return new DirectReads(client, copies, loop).send(keyspaces.table(keyspace), Bytes.ofLong(catalogVersion), request, limit);
-}
+    public @Nullable KvDirectRead readDirectly(
+            String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
+        if (!keyspaces.version.has(Feature.READ_EXTRAS)) return null;
+        return new DirectReads(client, copies, loop)
+                .send(keyspaces.table(keyspace), Bytes.ofLong(catalogVersion), request, limit);
+    }
 
-/// An ordinary snapshot includes all that this node has seen, which covers the session levels.
+    /// An ordinary snapshot includes all that this node has seen, which covers the session levels.
     private static TransactionOptions options(
             Isolation isolation, boolean readOnly, @Nullable Consistency level) {
         TransactionOptions options =

@@ -1,37 +1,37 @@
 package io.capstan.sqlstore;
 
-import io.capstan.core.transaction.RowsToRead;
-import java.util.concurrent.CompletableFuture;
-import io.capstan.core.request.Row;
-import io.capstan.kernel.log.Entry;
-import java.util.Map;
-import io.capstan.core.request.TransactionQuery;
-import io.capstan.sql.error.SqlException;
-import io.capstan.sql.store.WaitLimit;
-import io.capstan.sql.store.KvScan;
-import io.capstan.core.consistency.Consistency;
-import java.util.Optional;
-import io.capstan.core.transaction.ReadExtra;
-import io.capstan.core.shard.KeyRange;
-import io.capstan.sql.store.Suspension;
-import io.capstan.core.request.TransactionResult;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.etcd.keyspace.Answer;
-import io.capstan.core.time.HybridTime;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
-import io.capstan.core.request.Outcome;
-import io.capstan.sql.store.KvPage;
-import io.capstan.core.transaction.PageRead;
-import java.time.Duration;
 import io.capstan.client.net.Table;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.core.Bytes;
-import io.capstan.sql.layout.VersionCopy;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.store.KvDirectRead;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.Suspension;
+import io.capstan.sql.store.WaitLimit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
 /// Sends each [KvDirectRead] as a transaction would send its first read, so it is as fresh.
 record DirectReads(CapstanClient client, VersionCopies copies, LoopWaits loop) {
     /// Short, because a transaction then tries for as long as usual.
@@ -40,12 +40,17 @@ record DirectReads(CapstanClient client, VersionCopies copies, LoopWaits loop) {
     private static final long MAX_BYTES = 64 << 10;
     private static final ReadTime NEWEST = new ReadTime(ReadTime.Choice.FRESH, HybridTime.ZERO);
 
-    @Nullable KvDirectRead send(Table table, Bytes catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
-        if (table.policy().commitWait() || !(table.policy().consistency() instanceof Consistency.Linearizable)) return null;
+    @Nullable KvDirectRead send(
+            Table table, Bytes catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
+        if (table.policy().commitWait()
+                || !(table.policy().consistency() instanceof Consistency.Linearizable)) return null;
         Bytes first = request.scan() == null ? request.keys().getFirst() : request.scan().from();
         KvPage.Entry proof = proofNear(first, table, catalogVersion);
         if (proof == null) return null;
-        CompletableFuture<Outcome> outcome = client.transactions().readOnce(table.id(), query(request, first, proof.key()), DEADLINE).toCompletableFuture();
+        CompletableFuture<Outcome> outcome =
+                client.transactions()
+                        .readOnce(table.id(), query(request, first, proof.key()), DEADLINE)
+                        .toCompletableFuture();
         return new KvDirectRead() {
             @Override
             public Suspension suspension() {
@@ -54,8 +59,14 @@ record DirectReads(CapstanClient client, VersionCopies copies, LoopWaits loop) {
 
             @Override
             public @Nullable Answer answer() {
-                Answer answer = outcome.isDone() && outcome.join() instanceof Outcome.Done done ? answerOf(request, (TransactionResult.RowsRead) done.result()) : null;
-                return answer != null && proof.value().equals(answer.values().get(proof.key())) ? answer : null;
+                Answer answer =
+                        outcome.isDone() && outcome.join() instanceof Outcome.Done done
+                                ? answerOf(request, (TransactionResult.RowsRead) done.result())
+                                : null;
+                return answer != null
+                                && Objects.equals(proof.value(), answer.values().get(proof.key()))
+                        ? answer
+                        : null;
             }
         };
     }
@@ -65,23 +76,43 @@ record DirectReads(CapstanClient client, VersionCopies copies, LoopWaits loop) {
         ShardStarts shards = copies.shardsOf(table);
         if (!shards.isSplit() || shards.of(key).equals(shards.of(StorageKeys.CATALOG_VERSION)))
             return new KvPage.Entry(StorageKeys.CATALOG_VERSION, version);
-        return copies.find(table, StorageKeys.CATALOG_VERSION, version, key).map(copy -> new KvPage.Entry(copy, VersionCopy.value(version))).orElse(null);
+        return copies.find(table, StorageKeys.CATALOG_VERSION, version, key)
+                .map(copy -> new KvPage.Entry(copy, VersionCopy.value(version)))
+                .orElse(null);
     }
 
-    private static TransactionQuery.Read query(KvDirectRead.Request request, Bytes first, Bytes proofKey) {
+    private static TransactionQuery.Read query(
+            KvDirectRead.Request request, Bytes first, Bytes proofKey) {
         KvScan scan = request.scan();
         List<Bytes> keys = new ArrayList<>(request.keys().size() + 1);
         keys.addAll(request.keys());
         keys.add(proofKey);
         return new TransactionQuery.Read(
-            scan == null ? new RowsToRead.Keys(keys) : new RowsToRead.Page(new KeyRange(scan.from(), scan.to()), scan.from(), ScanConversions.limit(scan)),
-            NEWEST, Optional.empty(), Optional.empty(),
-            scan == null && request.rowPrefix().isEmpty() ? Optional.empty() : Optional.of(ScanConversions.related(scan == null ? List.of() : keys, first, request.rowPrefix())));
+                scan == null
+                        ? new RowsToRead.Keys(keys)
+                        : new RowsToRead.Page(
+                                new KeyRange(scan.from(), scan.to()),
+                                scan.from(),
+                                ScanConversions.limit(scan)),
+                NEWEST,
+                Optional.empty(),
+                Optional.empty(),
+                scan == null && request.rowPrefix().isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(
+                                ScanConversions.related(
+                                        scan == null ? List.of() : keys,
+                                        first,
+                                        request.rowPrefix())));
     }
 
-    private static KvDirectRead.@Nullable Answer answerOf(KvDirectRead.Request request, TransactionResult.RowsRead read) {
+    private static KvDirectRead.@Nullable Answer answerOf(
+            KvDirectRead.Request request, TransactionResult.RowsRead read) {
         if (read.positions().size() != 1 || read.changed() || !read.unread().isEmpty()) return null;
-        List<Row> related = read.extra().orElse(null) instanceof ReadExtra.Rows(List<Row> rows) ? rows : List.of();
+        List<Row> related =
+                read.extra().orElse(null) instanceof ReadExtra.Rows(List<Row> rows)
+                        ? rows
+                        : List.of();
         if (sizeBytes(read.rows()) + sizeBytes(related) > MAX_BYTES) return null;
         Map<Bytes, @Nullable Bytes> values = new LinkedHashMap<>();
         for (Bytes key : request.keys()) values.put(key, null);
@@ -92,7 +123,12 @@ record DirectReads(CapstanClient client, VersionCopies copies, LoopWaits loop) {
         }
         PageRead page = read.page().orElseThrow();
         Bytes end = page.routingKeys().until();
-        return new KvDirectRead.Answer(values, ScanConversions.of(request.scan(), read.rows(), page.keys().contains(end) ? end : Bytes.EMPTY));
+        return new KvDirectRead.Answer(
+                values,
+                ScanConversions.of(
+                        request.scan(),
+                        read.rows(),
+                        page.keys().contains(end) ? end : Bytes.EMPTY));
     }
 
     private static long sizeBytes(List<Row> rows) {

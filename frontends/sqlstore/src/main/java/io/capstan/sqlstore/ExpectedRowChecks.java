@@ -11,7 +11,6 @@ import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.LockMode;
-import io.capstan.core.transaction.ReadExtra;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvScan;
@@ -110,11 +109,9 @@ final class ExpectedRowChecks {
         return page;
     }
 
-    
     private void readAhead(List<Bytes> keys, Bytes entry, Bytes rowPrefix) {
         if ((keys.isEmpty() && rowPrefix.isEmpty()) || !version.has(Feature.READ_EXTRAS)) return;
-        transaction.readAhead(
-                ScanConversions.related(keys, entry, rowPrefix));
+        transaction.readAhead(ScanConversions.related(keys, entry, rowPrefix));
     }
 
     /// Verifies what is pending, for a transaction that holds nothing. If the key is free, the same

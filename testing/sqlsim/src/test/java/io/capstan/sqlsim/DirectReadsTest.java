@@ -1,12 +1,14 @@
 package io.capstan.sqlsim;
 
-import io.capstan.sqlsim.process.SqlConnection;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.List;
-import io.capstan.sqlsim.process.SqlProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
 /// Queries that run with one read, and without a transaction. Each is prepared, and has run before.
 class DirectReadsTest extends SimulatedSqlCases {
     private static final String BY_KEY = "select v from t where id = $1";
@@ -18,9 +20,20 @@ class DirectReadsTest extends SimulatedSqlCases {
     @BeforeEach
     void readOnce() {
         other = connect(2);
-        run(other, "create table t (id bigint primary key, k bigint, v int)", "create index on t (k)", "insert into t values (1, 1, 10), (2, 1, 20)", "create role guest", "grant select on t to guest");
+        run(
+                other,
+                "create table t (id bigint primary key, k bigint, v int)",
+                "create index on t (k)",
+                "insert into t values (1, 1, 10), (2, 1, 20)",
+                "create role guest",
+                "grant select on t to guest");
         SqlProcess process = connect(1).process();
-        reader = on(process, () -> new SqlConnection(process, "capstan", 9, true, _ -> {}).offeringOnLoop());
+        reader =
+                on(
+                        process,
+                        () ->
+                                new SqlConnection(process, "capstan", 9, true, _ -> {})
+                                        .offeringOnLoop());
         run(reader, "set role guest");
         assertThat(query(BY_KEY)).containsExactly(10L);
         assertThat(query(BY_INDEX)).containsExactly(10L, 20L);
@@ -40,11 +53,19 @@ class DirectReadsTest extends SimulatedSqlCases {
 
     @Test
     void aQueryFollowsRolesPoliciesAndPrivileges() {
-        run(reader, "reset role", "alter table t enable row level security", "create policy small on t using (v < 15)");
+        run(
+                reader,
+                "reset role",
+                "alter table t enable row level security",
+                "create policy small on t using (v < 15)");
         assertThat(query(BY_INDEX)).containsExactly(10L, 20L);
         run(reader, "set role guest");
         assertThat(query(BY_INDEX)).containsExactly(10L);
-        run(reader, "reset role", "alter table t disable row level security", "revoke select on t from guest");
+        run(
+                reader,
+                "reset role",
+                "alter table t disable row level security",
+                "revoke select on t from guest");
         assertThat(query(BY_KEY)).containsExactly(10L);
         run(reader, "set role guest");
         assertThatThrownBy(() -> query(BY_KEY)).hasMessageContaining("permission denied");

@@ -6,6 +6,8 @@ import java.util.Arrays;
 
 /// Writes data into a growing buffer. Fixed-width numbers are big-endian; lengths are varints.
 public final class WireWriter {
+    private static final byte[] NO_BYTES = {};
+
     private byte[] buffer;
     private int size;
 
@@ -99,7 +101,7 @@ public final class WireWriter {
     /// Everything written, without a copy. Afterwards the writer is empty and uses a new buffer.
     public Bytes take() {
         Bytes all = Bytes.wrap(buffer, 0, size);
-        buffer = new byte[0];
+        buffer = NO_BYTES;
         size = 0;
         return all;
     }

@@ -54,6 +54,8 @@ final class BatchBuffer {
     /// Adds a record; returns its offset in the segment.
     long add(LogRecordKind kind, long shard, long replica, int count, Bytes body) {
         if (roomInBlock() <= Fragment.HEADER) pad();
+        // One step, instead of several doublings for a large body.
+        grow(body.length() + Fragment.HEADER * (1 + body.length() / (Fragment.BLOCK / 2)));
         long offset = start + size;
         int done = 0;
         boolean last;

@@ -1,9 +1,8 @@
 package io.capstan.client.net;
 
 import io.capstan.client.ClientRequest;
-import io.capstan.core.trace.TraceContext;
-import io.capstan.client.RequestResult;
 import io.capstan.client.ReadOptions;
+import io.capstan.client.RequestResult;
 import io.capstan.client.Requests;
 import io.capstan.client.transaction.SmallBatch;
 import io.capstan.client.transaction.TransactionCore;
@@ -30,6 +29,7 @@ import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.trace.TraceContext;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.CommitShortcuts;
@@ -159,12 +159,22 @@ public final class Transactions {
     }
 
     /// Sends a read that needs no transaction, because no other will follow it.
-@Internal
-public CompletionStage<Outcome> readOnce(TableId table, TransactionQuery.Read read, Duration deadline) {
- return connection.submit(new ClientRequest(table, ShardId.NONE, List.of(Consistency.LINEARIZABLE), read, TraceContext.NONE, deadline)).thenApply(RequestResult::outcome);
-}
+    @Internal
+    public CompletionStage<Outcome> readOnce(
+            TableId table, TransactionQuery.Read read, Duration deadline) {
+        return connection
+                .submit(
+                        new ClientRequest(
+                                table,
+                                ShardId.NONE,
+                                List.of(Consistency.LINEARIZABLE),
+                                read,
+                                TraceContext.NONE,
+                                deadline))
+                .thenApply(RequestResult::outcome);
+    }
 
-/// Commits a [SmallBatch]. `afterAbort` takes over if its one attempt is aborted.
+    /// Commits a [SmallBatch]. `afterAbort` takes over if its one attempt is aborted.
     CompletionStage<HybridTime> commitSmallBatch(
             TableEntry table,
             List<Mutation> writes,

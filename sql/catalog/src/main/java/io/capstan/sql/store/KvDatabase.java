@@ -118,7 +118,10 @@ public interface KvDatabase {
     /// `main` is the keyspace of the database's catalog. No round trip.
     KvCells cells(String main, WaitLimit limit);
 
-
-/// Sends a read of a database's main keyspace that also verifies the catalog. Null if only a transaction can make it.
-default @Nullable KvDirectRead readDirectly(String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) { return null; }
+    /// Sends a read of a database's main keyspace that also verifies the catalog. Null if only a
+    /// transaction can make it.
+    default @Nullable KvDirectRead readDirectly(
+            String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
+        return null;
+    }
 }

@@ -1,12 +1,14 @@
 package io.capstan.sql.store;
 
-import org.jspecify.annotations.Nullable;
 import io.capstan.core.Bytes;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /// One read of the newest rows of one shard, outside any transaction. Only the event loop makes it.
 public interface KvDirectRead {
-    /// What to read: a page if there is a `scan`, or else the `keys`. [KvTransaction#readPage] explains `rowPrefix`.
+    /// What to read: a page if there is a `scan`, or else the `keys`. [KvTransaction#readPage]
+    /// explains `rowPrefix`.
     record Request(List<Bytes> keys, @Nullable KvScan scan, Bytes rowPrefix) {}
 
     /// Rows of one moment. `values` has those of the keys, and some to which entries point.
@@ -15,6 +17,7 @@ public interface KvDirectRead {
     /// Lasts until the read has ended, or the statement is interrupted.
     Suspension suspension();
 
-    /// Null after any failure, if the rows are not all in one shard or are too large for the loop, or if the catalog has another version.
+    /// Null after any failure, if the rows are not all in one shard or are too large for the loop,
+    /// or if the catalog has another version.
     @Nullable Answer answer();
 }

@@ -2,6 +2,7 @@ package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Expiry;
+import java.util.List;
 
 /// Writes many rows of one keyspace outside transactions, without locks, and without waiting for
 /// each. All methods can throw [KvException]; any of the rows may then still be written.
@@ -19,4 +20,8 @@ public interface KvIngest {
 
     /// Returns when all rows are written. None of them is written again afterwards.
     void flush();
+
+    default void putAll(List<KvPage.Entry> rows) {
+        for (KvPage.Entry row : rows) put(row.key(), row.value());
+    }
 }

@@ -1,9 +1,9 @@
 package io.capstan.sql.access;
 
-import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.TableContext;
+import io.capstan.sql.table.transaction.Database;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ public interface AccessSession extends TableContext {
 
     CatalogNamespace namesOfRights();
 
-Database database();
+    Database database();
 
     boolean isRowSecurityOn();
 

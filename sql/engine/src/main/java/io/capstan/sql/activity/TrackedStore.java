@@ -1,6 +1,5 @@
 package io.capstan.sql.activity;
 
-import io.capstan.sql.store.KvDirectRead;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
@@ -14,6 +13,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvDirectRead;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvReplicas;
@@ -175,7 +175,9 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
         return store.cells(main, limit);
     }
 
-
-@Override
-public @Nullable KvDirectRead readDirectly(String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) { return store.readDirectly(keyspace, catalogVersion, request, limit); }
+    @Override
+    public @Nullable KvDirectRead readDirectly(
+            String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
+        return store.readDirectly(keyspace, catalogVersion, request, limit);
+    }
 }

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import org.jspecify.annotations.Nullable;
 
 /// The client's `COPY` data as one stream of bytes, however it was cut into pieces.
 final class CopyInput {
@@ -53,6 +54,22 @@ final class CopyInput {
                     "a row of COPY data exceeds the limit of " + MAX_ROW_BYTES + " bytes");
         position++;
         return next;
+    }
+
+    /// Consumes a field and returns it without a copy, if it ends in this piece and lacks the
+    /// `special` byte. Otherwise null.
+    @Nullable Bytes plainField(int delimiter, int special) {
+        int limit = (int) Math.min(piece.length, (long) position + MAX_ROW_BYTES - rowBytes);
+        for (int end = position; end < limit; end++) {
+            int next = piece[end] & 0xff;
+            if (next == special) return null;
+            if (next != delimiter && next != '\n' && next != '\r') continue;
+            Bytes field = Bytes.wrap(piece, position, end - position);
+            rowBytes += field.length();
+            position = end;
+            return field;
+        }
+        return null;
     }
 
     /// Consumes the next byte if it is this one.

@@ -31,14 +31,22 @@ abstract sealed class LineFormat implements RowFormat permits TextRowFormat, Csv
         if (in.peek() == CopyInput.END) return null;
         List<@Nullable Bytes> fields = new ArrayList<>();
         do {
-            field.clear();
-            readField(in, field);
-            Bytes written = field.bytes();
+            Bytes written = nextField(in);
             if (fields.isEmpty() && written.equals(END_MARKER) && in.isAtLineEnd()) return null;
             fields.add(decode(written, fields.size()));
         } while (fields.size() < CopyInput.MAX_FIELDS && in.skip(options.delimiter()));
         in.skipLineEnd();
         return fields;
+    }
+
+    private Bytes nextField(CopyInput in) {
+        Bytes plain =
+                in.plainField(
+                        options.delimiter(), this instanceof CsvRowFormat ? options.quote() : '\\');
+        if (plain != null) return plain;
+        field.clear();
+        readField(in, field);
+        return field.bytes();
     }
 
     final boolean isAtFieldEnd(CopyInput in) {

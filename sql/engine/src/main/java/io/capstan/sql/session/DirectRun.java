@@ -1,28 +1,31 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.table.transaction.Database;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.KvDirectRead;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.ReadSession;
 import io.capstan.sql.store.Suspension;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.store.KvException;
-import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.error.SqlException;
-import java.util.Objects;
-import io.capstan.sql.session.setting.Settings;
-import java.util.function.Supplier;
-import io.capstan.core.consistency.Consistency;
-import java.time.Duration;
-import java.util.Optional;
-import io.capstan.sql.store.ReadSession;
-import org.jspecify.annotations.Nullable;
-import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.DirectRows;
-import io.capstan.sql.store.KvDirectRead;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /// One run of a query on one table with a single read, and without a transaction.
 ///
-/// The plan first runs on an [empty table][DirectRows], which shows what it reads, and then on the answer. It reports no errors: after any surprise the statement begins anew as a [ShortRun].
+/// The plan first runs on an [empty table][DirectRows], which shows what it reads, and then on the
+/// answer. It reports no errors: after any surprise the statement begins anew as a [ShortRun].
 final class DirectRun {
-    private static final ReadSession.Receipt RECEIPT = new ReadSession.Receipt(Consistency.LINEARIZABLE, Optional.of(Duration.ZERO));
+    private static final ReadSession.Receipt RECEIPT =
+            new ReadSession.Receipt(Consistency.LINEARIZABLE, Optional.of(Duration.ZERO));
 
     final SqlCatalog catalog;
     final DirectRows rows;
@@ -34,7 +37,12 @@ final class DirectRun {
     private final long catalogVersion;
     private @Nullable KvDirectRead read;
 
-    private DirectRun(EngineSession session, RowPlan plan, CatalogNamespace plannedFor, @Nullable Object[] parameters, TableDefinition table) {
+    private DirectRun(
+            EngineSession session,
+            RowPlan plan,
+            CatalogNamespace plannedFor,
+            @Nullable Object[] parameters,
+            TableDefinition table) {
         this.plan = plan;
         this.plannedFor = plannedFor;
         this.parameters = parameters;
@@ -46,11 +54,19 @@ final class DirectRun {
         rows = new DirectRows(table);
     }
 
-    static @Nullable DirectRun of(EngineSession session, RowPlan plan, CatalogNamespace plannedFor, @Nullable Object[] parameters) {
+    static @Nullable DirectRun of(
+            EngineSession session,
+            RowPlan plan,
+            CatalogNamespace plannedFor,
+            @Nullable Object[] parameters) {
         TableDefinition table = plan.directTable();
         Settings settings = session.context().settings();
-        return table != null && settings.isolation() == Isolation.READ_COMMITTED && settings.parsed().level() == null && session.offers().mayReadDirectly()
-            ? new DirectRun(session, plan, plannedFor, parameters, table) : null;
+        return table != null
+                        && settings.isolation() == Isolation.READ_COMMITTED
+                        && settings.parsed().level() == null
+                        && session.offers().mayReadDirectly()
+                ? new DirectRun(session, plan, plannedFor, parameters, table)
+                : null;
     }
 
     /// Returns what to wait for, or null if it has sent nothing.
@@ -66,7 +82,11 @@ final class DirectRun {
         var _ = plan.openWithoutTransaction(parameters).next();
         KvDirectRead.Request request = rows.request();
         Database database = context.database();
-        return request == null ? null : database.store().readDirectly(database.keyspace(), catalogVersion, request, context.deadline());
+        return request == null
+                ? null
+                : database.store()
+                        .readDirectly(
+                                database.keyspace(), catalogVersion, request, context.deadline());
     }
 
     /// Null if the read was not enough.
@@ -82,7 +102,8 @@ final class DirectRun {
         rows.answerWith(answer);
         context.database().reads().beginStatement();
         context.database().reads().answered(RECEIPT);
-        StatementResult result = StatementResult.counting("SELECT", plan.openWithoutTransaction(parameters));
+        StatementResult result =
+                StatementResult.counting("SELECT", plan.openWithoutTransaction(parameters));
         result.bufferAll(ShortRun.MAX_RESULT_BYTES);
         context.state().cursors().setRunning(result);
         return result;

@@ -19,13 +19,13 @@ final class LoopOffers {
     private static final int LOCKING_WRITES_AFTER_CONFLICT = 100;
 
     /// After a [DirectRun] has read in vain, this many queries do not try one.
-private static final int QUERIES_AFTER_VAIN_READ = 32;
+    private static final int QUERIES_AFTER_VAIN_READ = 32;
 
-private final SessionContext context;
+    private final SessionContext context;
     private final TransactionState state;
     private final LoopBudget budget;
     private int lockingWritesLeft;
-private int indirectQueriesLeft;
+    private int indirectQueriesLeft;
 
     LoopOffers(SessionContext context) {
         this.context = context;
@@ -53,11 +53,16 @@ private int indirectQueriesLeft;
 
     /// Makes one pass of work that can be repeated after a [Suspension].
     void run(Runnable work, Consumer<Offer> then) {
-runUntilSuspended(() -> { work.run(); return null; }, then);
-}
+        runUntilSuspended(
+                () -> {
+                    work.run();
+                    return null;
+                },
+                then);
+    }
 
-/// The same for work that may also return its suspension, which costs less than throwing it.
-void runUntilSuspended(Supplier<@Nullable Suspension> work, Consumer<Offer> then) {
+    /// The same for work that may also return its suspension, which costs less than throwing it.
+    void runUntilSuspended(Supplier<@Nullable Suspension> work, Consumer<Offer> then) {
         Suspension suspension = pass(work);
         if (suspension == null) then.accept(Offer.COMPLETED);
         else if (!suspension.whenAnswered(() -> then.accept(Offer.AGAIN)))
@@ -66,7 +71,8 @@ void runUntilSuspended(Supplier<@Nullable Suspension> work, Consumer<Offer> then
 
     private @Nullable Suspension pass(Supplier<@Nullable Suspension> work) {
         budget.begin(LoopBudget.Work.RUNNING);
-        try { return work.get();
+        try {
+            return work.get();
         } catch (Suspension suspension) {
             return suspension;
         } catch (RuntimeException | StackOverflowError _) {
@@ -102,11 +108,13 @@ void runUntilSuspended(Supplier<@Nullable Suspension> work, Consumer<Offer> then
         lockingWritesLeft = LOCKING_WRITES_AFTER_CONFLICT;
     }
 
-boolean mayReadDirectly() {
-if (indirectQueriesLeft == 0) return true;
-indirectQueriesLeft--;
-return false;
-}
+    boolean mayReadDirectly() {
+        if (indirectQueriesLeft == 0) return true;
+        indirectQueriesLeft--;
+        return false;
+    }
 
-void directReadFailed() { indirectQueriesLeft = QUERIES_AFTER_VAIN_READ; }
+    void directReadFailed() {
+        indirectQueriesLeft = QUERIES_AFTER_VAIN_READ;
+    }
 }

@@ -231,13 +231,17 @@ final class PlannedStatement implements PreparedStatement {
     }
 
     /// Null if the statement needs a transaction.
-@Nullable DirectRun beginDirectly(@Nullable Object[] parameters, boolean last) {
- if (!last || hint != null || context.state().isInBlock() || context.state().started() != null || !(plan instanceof RowPlan rows)) return null;
- enter();
- return DirectRun.of(session, rows, Objects.requireNonNull(plannedFor), parameters);
-}
+    @Nullable DirectRun beginDirectly(@Nullable Object[] parameters, boolean last) {
+        if (!last
+                || hint != null
+                || context.state().isInBlock()
+                || context.state().started() != null
+                || !(plan instanceof RowPlan rows)) return null;
+        enter();
+        return DirectRun.of(session, rows, Objects.requireNonNull(plannedFor), parameters);
+    }
 
-ShortRun beginOnLoop(@Nullable Object[] parameters, boolean last) {
+    ShortRun beginOnLoop(@Nullable Object[] parameters, boolean last) {
         enter();
         return new ShortRun(session, this, parameters, mode(last));
     }

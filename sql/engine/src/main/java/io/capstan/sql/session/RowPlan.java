@@ -151,20 +151,37 @@ final class RowPlan implements Plan {
     }
 
     /// The table, if this query reads nothing else and suits a [DirectRun].
-@Nullable TableDefinition directTable() {
- if (!isReplayable || !onlyReads() || bound.isVolatile() || callsRoutines() || bound.relations().size() != 1 || bound.needs().size() != 1 || bound.needs().getFirst().viewOid() != 0) return null;
- var table = (StoredTable) bound.relations().getFirst();
- TableDefinition definition = table.definition();
- return table.isOfThePast() || table.hasDescendants() || table.isMaterializedView() || definition.storage().isTemporary() || !definition.storage().keyspace().ordered() || !definition.storage().keyspace().name().equals(context.database().keyspace()) ? null : definition;
-}
+    @Nullable TableDefinition directTable() {
+        if (!isReplayable
+                || !onlyReads()
+                || bound.isVolatile()
+                || callsRoutines()
+                || bound.relations().size() != 1
+                || bound.needs().size() != 1
+                || bound.needs().getFirst().viewOid() != 0) return null;
+        var table = (StoredTable) bound.relations().getFirst();
+        TableDefinition definition = table.definition();
+        return table.isOfThePast()
+                        || table.hasDescendants()
+                        || table.isMaterializedView()
+                        || definition.storage().isTemporary()
+                        || !definition.storage().keyspace().ordered()
+                        || !definition
+                                .storage()
+                                .keyspace()
+                                .name()
+                                .equals(context.database().keyspace())
+                ? null
+                : definition;
+    }
 
-/// For a [DirectRun]. It checks the privileges.
-RowCursor openWithoutTransaction(@Nullable Object[] parameters) {
- for (int oid : bound.namedOids()) context.access().requireUsageFor(oid);
- return ((Reading) body).plan().open(bound.start(context, parameters));
-}
+    /// For a [DirectRun]. It checks the privileges.
+    RowCursor openWithoutTransaction(@Nullable Object[] parameters) {
+        for (int oid : bound.namedOids()) context.access().requireUsageFor(oid);
+        return ((Reading) body).plan().open(bound.start(context, parameters));
+    }
 
-boolean usesRelations() {
+    boolean usesRelations() {
         return !onlyReads()
                 || callsRoutines()
                 || !bound.relations().isEmpty()

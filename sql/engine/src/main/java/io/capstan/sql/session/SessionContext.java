@@ -1,7 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.store.Suspension;
-import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
@@ -31,6 +29,7 @@ import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
+import io.capstan.sql.store.Suspension;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.MemberTable;
@@ -38,6 +37,7 @@ import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
@@ -86,7 +86,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private @Nullable StatementWrites writes;
     private final TodaysRights today = new TodaysRights(this);
     private @Nullable DirectRun direct;
-private boolean functionUsedCatalog;
+    private boolean functionUsedCatalog;
     private boolean repeatable;
     private boolean restartable;
     private final RoutineNotices routineNotices = new RoutineNotices();
@@ -177,7 +177,9 @@ private boolean functionUsedCatalog;
 
     @Override
     public @Nullable Object policyKey(int tableOid) {
-        return state.started() == null && direct == null ? null : new RowSecurityRules(access, this).key(tableOid);
+        return state.started() == null && direct == null
+                ? null
+                : new RowSecurityRules(access, this).key(tableOid);
     }
 
     @Override
@@ -234,7 +236,7 @@ private boolean functionUsedCatalog;
     }
 
     @Override
-public Database database() {
+    public Database database() {
         return database;
     }
 
@@ -405,7 +407,8 @@ public Database database() {
 
     @Override
     public CatalogNamespace names() {
-if (direct != null) return names.of(direct.catalog, access.usable(settings.parsed().searchPath()));
+        if (direct != null)
+            return names.of(direct.catalog, access.usable(settings.parsed().searchPath()));
         SqlTransaction transaction = state.started();
         SqlCatalog catalog =
                 transaction == null
@@ -429,15 +432,17 @@ if (direct != null) return names.of(direct.catalog, access.usable(settings.parse
 
     @Override
     public RowStore rowsToRead(TableDefinition table) {
-return direct != null ? direct.rows : view.reader(table, transaction().rows(table));
-}
+        return direct != null ? direct.rows : view.reader(table, transaction().rows(table));
+    }
 
-/// Lets that run stand in for a transaction. Null ends that.
-void runDirectly(@Nullable DirectRun run) { direct = run; }
+    /// Lets that run stand in for a transaction. Null ends that.
+    void runDirectly(@Nullable DirectRun run) {
+        direct = run;
+    }
 
-@Override
-public SqlTransaction transaction() {
-if (direct != null) throw Suspension.NEEDS_THREAD;
+    @Override
+    public SqlTransaction transaction() {
+        if (direct != null) throw Suspension.NEEDS_THREAD;
         return Objects.requireNonNull(state.started(), "no statement is running");
     }
 

@@ -34,7 +34,7 @@ final class StatementPortal implements Portal {
     private long startMicros;
 
     private @Nullable DirectRun directRun;
-private @Nullable ShortRun shortRun;
+    private @Nullable ShortRun shortRun;
 
     StatementPortal(
             PlannedStatement statement,
@@ -88,29 +88,29 @@ private @Nullable ShortRun shortRun;
         Statement syntax = statement.syntax();
         if (syntax instanceof TransactionControl.Begin) return null;
         if (!(syntax instanceof TransactionControl)) return runOnLoop();
-if (status == TransactionStatus.IDLE) throw Suspension.NEEDS_THREAD;
+        if (status == TransactionStatus.IDLE) throw Suspension.NEEDS_THREAD;
         else if (status == TransactionStatus.IN_BLOCK
                 && syntax instanceof TransactionControl.Commit) offers.commit();
         else offers.rollback();
-return null;
+        return null;
     }
 
     private @Nullable Suspension runOnLoop() {
-if (shortRun == null && result == null) {
- if (directRun == null) {
- directRun = statement.beginDirectly(parameters, lastBeforeSync);
- Suspension sent = directRun == null ? null : directRun.send();
- if (sent != null) return sent;
- } else {
- StatementResult rows = directRun.finish();
- if (rows != null) result = statement.hasRun(rows);
- }
-}
-if (shortRun != null || result == null) runInTransaction();
-return null;
-}
+        if (shortRun == null && result == null) {
+            if (directRun == null) {
+                directRun = statement.beginDirectly(parameters, lastBeforeSync);
+                Suspension sent = directRun == null ? null : directRun.send();
+                if (sent != null) return sent;
+            } else {
+                StatementResult rows = directRun.finish();
+                if (rows != null) result = statement.hasRun(rows);
+            }
+        }
+        if (shortRun != null || result == null) runInTransaction();
+        return null;
+    }
 
-private void runInTransaction() {
+    private void runInTransaction() {
         if (shortRun == null) shortRun = statement.beginOnLoop(parameters, lastBeforeSync);
         if (result == null) result = statement.hasRun(shortRun.passOnLoop());
         if (lastBeforeSync && !context.state().isInBlock()) offers.commit();
@@ -178,7 +178,7 @@ private void runInTransaction() {
         ended = true;
         parameters = new Object[0];
         directRun = null;
-shortRun = null;
+        shortRun = null;
         context.accounting().recount();
     }
 }

@@ -50,12 +50,18 @@ final class ColumnRowFormat implements RowFormat {
 
     @Override
     public Bytes value(@Nullable Object[] row) {
-        WireWriter out = new WireWriter().u8(FORMAT);
+        var out = new WireWriter();
+        writeValue(row, out);
+        return out.take();
+    }
+
+    @Override
+    public void writeValue(@Nullable Object[] row, WireWriter out) {
+        out.u8(FORMAT);
         for (int i = 0; i < table.columns().size(); i++) {
             TableColumn column = table.columns().get(i);
             ValueEncoding.write(out.varint(column.number()), column.type(), row[i]);
         }
-        return out.take();
     }
 
     @Override

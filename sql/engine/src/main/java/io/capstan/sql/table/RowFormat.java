@@ -1,6 +1,7 @@
 package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.relation.IndexRange;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -22,4 +23,9 @@ public sealed interface RowFormat permits ColumnRowFormat, KeyValueRowFormat {
 
     /// The keys of a range of the primary key.
     KeyFormat.Span span(IndexRange range);
+
+    /// Appends the [#value].
+    default void writeValue(@Nullable Object[] row, WireWriter out) {
+        out.raw(value(row));
+    }
 }

@@ -1,12 +1,12 @@
 package io.capstan.sql.table;
 
-import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
+import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StatementView;
@@ -21,9 +21,9 @@ public interface TableContext extends StatementContext {
     StatementView view();
 
     /// The table as the running statement sees it.
-RowStore rowsToRead(TableDefinition table);
+    RowStore rowsToRead(TableDefinition table);
 
-Sequences sequences();
+    Sequences sequences();
 
     /// As they were when the statement first asked.
     List<KvShards.Shard> shardsOf(Keyspace keyspace);

@@ -28,9 +28,11 @@ public record ArrayValue(List<Dimension> dimensions, List<@Nullable Object> elem
 
     public static final ArrayValue EMPTY = of(List.of());
 
-    public ArrayValue {
-        dimensions = elements.isEmpty() ? List.of() : List.copyOf(dimensions);
-        ValueLimits.checkDimensions(dimensions.size());
+    // Not the compact form, whose class file lacks the annotation.
+    public ArrayValue(List<Dimension> dimensions, List<@Nullable Object> elements) {
+        this.elements = elements;
+        this.dimensions = elements.isEmpty() ? List.of() : List.copyOf(dimensions);
+        ValueLimits.checkDimensions(this.dimensions.size());
         if (!(elements instanceof SpilledElements)) {
             ValueLimits.checkElements(elements.size());
             ValueLimits.checkHeap(Values.sizeOfAll(elements, 1));

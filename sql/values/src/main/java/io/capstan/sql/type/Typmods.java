@@ -9,6 +9,7 @@ import io.capstan.sql.type.time.Interval;
 import io.capstan.sql.type.time.IntervalFields;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /// Type modifiers, such as the 10 and 2 of `numeric(10,2)`: packs them into one number the way that
 /// PostgreSQL's clients unpack them, and fits values to them.
@@ -21,6 +22,10 @@ final class Typmods {
     private static final int MAX_FRACTION_DIGITS = 6;
     private static final int LOW_HALF = 0xffff;
     private static final int SCALE_BITS = 11;
+
+    /// The usual paddings, by their length.
+    private static final List<String> SPACES =
+            IntStream.range(0, 128).mapToObj(" "::repeat).toList();
 
     private Typmods() {}
 
@@ -112,12 +117,16 @@ final class Typmods {
         int length = Texts.length(text);
         if (length == limit) return text;
         if (length < limit)
-            return type.kind() == TypeKind.BPCHAR ? text + " ".repeat(limit - length) : text;
+            return type.kind() == TypeKind.BPCHAR ? text.concat(spaces(limit - length)) : text;
         if (!explicit && Texts.length(Texts.unpad(text)) > limit)
             throw new SqlException(
                     SqlState.STRING_DATA_RIGHT_TRUNCATION,
                     "value too long for type " + type.format());
         return Texts.slice(text, 0, limit);
+    }
+
+    private static String spaces(int count) {
+        return count < SPACES.size() ? SPACES.get(count) : " ".repeat(count);
     }
 
     private static int encodeLength(String name, int length) {

@@ -41,8 +41,18 @@ public final class ValueEncoding {
             out.varint(0);
             return;
         }
+        if (type.representation() == Representation.LONG) {
+            writeLong(out, (Long) value);
+            return;
+        }
         Bytes content = encode(type, value);
         out.varint(content.length() + 1L).raw(content);
+    }
+
+    private static void writeLong(WireWriter out, long value) {
+        int length = lengthOf(value);
+        out.u8(length + 1);
+        for (int i = length - 1; i >= 0; i--) out.u8((int) (value >> (i * Byte.SIZE)));
     }
 
     public static @Nullable Object read(WireReader in, SqlType type) {
@@ -114,9 +124,13 @@ public final class ValueEncoding {
 
     /// The fewest bytes of two's complement, the highest first; none for 0.
     private static Bytes encodeLong(long value) {
-        if (value == 0) return Bytes.EMPTY;
+        return Bytes.ofLong(value).slice(Long.BYTES - lengthOf(value), Long.BYTES);
+    }
+
+    private static int lengthOf(long value) {
+        if (value == 0) return 0;
         int redundantBits = Long.numberOfLeadingZeros(value < 0 ? ~value : value) - 1;
-        return Bytes.ofLong(value).slice(redundantBits / Byte.SIZE, Long.BYTES);
+        return Long.BYTES - redundantBits / Byte.SIZE;
     }
 
     private static long decodeLong(Bytes content) {

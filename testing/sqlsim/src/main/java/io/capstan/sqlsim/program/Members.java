@@ -38,7 +38,7 @@ public final class Members implements Program {
     private static final List<String> LOOKUPS =
             List.of(
                     "SELECT score FROM members WHERE id = $1 + 1000",
-"SELECT score FROM members WHERE team = $1",
+                    "SELECT score FROM members WHERE team = $1",
                     "SELECT score FROM members WHERE badge = $1 + 1000",
                     "SELECT score FROM members WHERE badge IN ($1, $1 + 1000)",
                     "SELECT score FROM members WHERE id >= $1 + 1000 ORDER BY id LIMIT 1");

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
@@ -38,8 +39,10 @@ public final class BulkLoad {
 
     /// Writes entries of one storage id, whose keys ascend and are new.
     public void write(List<KvPage.Entry> entries) {
-        for (KvPage.Entry entry : entries)
-            store.put(PartitionedKeys.stored(keyspace, entry.key()), entry.value());
+        if (!KeyspaceNames.isDirectory(keyspace)) store.putAll(entries);
+        else
+            for (KvPage.Entry entry : entries)
+                store.put(PartitionedKeys.stored(keyspace, entry.key()), entry.value());
         Bytes last = entries.getLast().key();
         if (last.compareTo(highestKey(last.intAt(0))) > 0) highestKeys.put(last.intAt(0), last);
         keepAlive(entries);

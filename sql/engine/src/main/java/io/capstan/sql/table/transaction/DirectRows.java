@@ -1,25 +1,25 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.transaction.RowsToRead;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvDirectRead;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvPendingPart;
+import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.ScanSource;
 import io.capstan.sql.store.Suspension;
-import io.capstan.core.transaction.RowsToRead;
-import io.capstan.core.request.Request;
-import io.capstan.etcd.keyspace.Answer;
-import io.capstan.sql.schema.TableDefinition;
 import java.util.ArrayList;
-import java.util.Map;
-import io.capstan.sql.store.KvPendingPart;
-import io.capstan.sql.relation.RowLock;
-import java.util.Objects;
-import io.capstan.sql.store.KvScan;
-import io.capstan.sql.store.KvPage;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Collections;
-import io.capstan.core.Bytes;
-import io.capstan.sql.layout.StorageKeys;
-import io.capstan.sql.store.KvDirectRead;
-/// A table for a query that tries to do with one [KvDirectRead]. At first it seems empty, and notes what it is asked. Then it has the answer to that. Every other call ends with a [Suspension].
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A table for a query that tries to do with one [KvDirectRead]. At first it seems empty, and notes
+/// what it is asked. Then it has the answer to that. Every other call ends with a [Suspension].
 public final class DirectRows implements RowStore {
     private static final int MAX_KEYS = 128;
 
@@ -80,7 +80,11 @@ public final class DirectRows implements RowStore {
 
     private void ask(List<Bytes> keys, @Nullable KvScan scan) {
         if (request != null || keys.size() > MAX_KEYS) throw Suspension.NEEDS_THREAD;
-        request = new KvDirectRead.Request(List.copyOf(keys), scan, readsEntries ? StorageKeys.prefix(table.storage().id()) : Bytes.EMPTY);
+        request =
+                new KvDirectRead.Request(
+                        List.copyOf(keys),
+                        scan,
+                        readsEntries ? StorageKeys.prefix(table.storage().id()) : Bytes.EMPTY);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -160,6 +161,7 @@ public final class RowRules {
         }
         if (key.length() > RequestLimits.MAX_KEY_BYTES)
             throw keyTooLong(key, table.definition().primaryKey().orElseThrow());
+        if (table.indexes().isEmpty()) return new KeyedRow(row, key, List.of());
         List<BoundIndex.Entry> entries = new ArrayList<>();
         for (BoundIndex index : table.indexes()) {
             if (!index.definition().isMaintained()) continue;
@@ -183,11 +185,22 @@ public final class RowRules {
 
     Bytes encode(@Nullable Object[] row) {
         Bytes value = table.stored().format().value(row);
-        if (value.length() <= RequestLimits.MAX_VALUE_BYTES) return value;
+        requireSize(value.length());
+        return value;
+    }
+
+    void encode(@Nullable Object[] row, WireWriter out) {
+        int start = out.size();
+        table.stored().format().writeValue(row, out);
+        requireSize(out.size() - start);
+    }
+
+    private static void requireSize(int bytes) {
+        if (bytes <= RequestLimits.MAX_VALUE_BYTES) return;
         throw SqlErrors.of(
                 SqlState.PROGRAM_LIMIT_EXCEEDED,
                 "row is too big: size %s, maximum size %s",
-                value.length(),
+                bytes,
                 RequestLimits.MAX_VALUE_BYTES);
     }
 

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.store.KvPage;
@@ -16,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 /// Puts new rows and their index entries into storage that nobody else uses yet, each storage id
 /// through a [SortedLoad]. A duplicate key may be found only by [#finish].
 final class TableLoad {
+    private static final int MAX_GUESSED_BYTES = 1 << 20;
 
     private final WritableTable table;
     private final RowRules rules;
     private final WriteContext context;
     private final BiFunction<IndexDefinition, String, SqlException> duplicateError;
     private final int rowStorageId;
+    private int rowBytes;
 
     /// By storage id. The rows come first, so that a duplicate entry leads to a stored row.
     private final Map<Integer, SortedLoad> loads = new LinkedHashMap<>();
@@ -65,14 +68,36 @@ final class TableLoad {
     void add(List<@Nullable Object[]> rows) {
         List<KeyedRow> keyed = new ArrayList<>(rows.size());
         for (@Nullable Object[] row : rows) keyed.add(rules.keyed(row));
-        loads.forEach((storageId, load) -> load.add(entriesOf(keyed, storageId)));
+        loads.forEach((storageId, load) ->
+                load.add(storageId == rowStorageId ? encode(keyed) : entriesOf(keyed, storageId)));
     }
 
-    private List<KvPage.Entry> entriesOf(List<KeyedRow> rows, int storageId) {
+    /// The values share one array. It has room for a little more per row than the last batch took.
+    private List<KvPage.Entry> encode(List<KeyedRow> rows) {
+        var out =
+                new WireWriter(
+                        (int)
+                                Math.min(
+                                        MAX_GUESSED_BYTES,
+                                        rows.size() * (rowBytes + rowBytes / 16 + 1L)));
+        int[] bounds = new int[rows.size() + 1];
+        for (int i = 0; i < rows.size(); i++) {
+            rules.encode(rows.get(i).values(), out);
+            bounds[i + 1] = out.size();
+        }
+        rowBytes = out.size() / Math.max(1, rows.size());
+        Bytes values = out.take().compact();
+        List<KvPage.Entry> entries = new ArrayList<>(rows.size());
+        for (int i = 0; i < rows.size(); i++)
+            entries.add(
+                    new KvPage.Entry(rows.get(i).key(), values.slice(bounds[i], bounds[i + 1])));
+        return entries;
+    }
+
+    private static List<KvPage.Entry> entriesOf(List<KeyedRow> rows, int storageId) {
         List<KvPage.Entry> entries = new ArrayList<>(rows.size());
         for (KeyedRow row : rows) {
-            if (storageId == rowStorageId)
-                entries.add(new KvPage.Entry(row.key(), rules.encode(row.values())));
+
             for (BoundIndex.Entry entry : row.entries())
                 if (entry.index().definition().storageId() == storageId)
                     entries.add(new KvPage.Entry(entry.key(), entry.value()));
