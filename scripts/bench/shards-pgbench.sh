@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # pgbench's tpcb-like on a database that is split at every branch beside one that is not split, in alternating rounds: three
 # processes, fsync on, prepared statements. A branch's accounts, its tellers and its own row each begin a shard, so a transaction
-# commits in several. The clients use the node that leads the database's first shard. The leaders are balanced beforehand.
+# commits in several. The clients use the node that leads the database's first shard at the start. The balancer runs until the warm-up ends.
 #   scripts/bench/shards-pgbench.sh [OPTION...]
 #     --scale N            branches, of 100,000 accounts each (10)
 #     --clients N          (16)
@@ -14,8 +14,10 @@ declare -A option=([scale]=10 [clients]=16 [rounds]=7 [warm]=30 [count]=8)
 . "$root/scripts/live/pgbench.sh"
 read_options "$@"
 
+declare -A contact=()
+
 url() { # DATABASE
-    sql_url "$(leader_of "sql.$1")" | sed "s|/capstan\$|/$1|"
+    sql_url "${contact[$1]:-$(leader_of "sql.$1")}" | sed "s|/capstan\$|/$1|"
 }
 
 measure() { # DATABASE [SECONDS]
@@ -37,8 +39,9 @@ split_at_branches pgbench_accounts 100000
 split_at_branches pgbench_tellers 10
 split_at_branches pgbench_branches 1
 await_balance
-on 1 cluster set balancing=off >/dev/null
+contact[split]=$(leader_of sql.split)
 for database in whole split; do measure "$database" "${option[warm]}" >/dev/null; done
+on 1 cluster set balancing=off >/dev/null
 
 machine
 alternate whole split

@@ -95,7 +95,7 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
         if (remaining < 0 && slot.waiting.size() >= BUSY_REPLICA_REQUESTS) return;
         tracer.replicaReceived(request, slot.actor.address);
         if (slot.waiting.add(request, requests.now().monotonicNanos(), remaining)) {
-            statistics.count(slot, request.operation(), requests.now());
+            statistics.count(slot, request, requests.now());
             catalogChanges.requested(request);
             if (request.operation() instanceof FeedPoll poll)
                 feeds.requested(slot, request.id(), poll, requests.now());

@@ -1,5 +1,8 @@
 package io.capstan.node.statistics;
 
+import java.util.SortedMap;
+import io.capstan.core.request.Request;
+import java.util.TreeMap;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -38,14 +41,16 @@ public final class LocalStatistics {
     private static final int MAX_MIDDLE_KEY_SEARCHES = 2;
 
     /// What is known about one replica, for as long as it has these bounds.
-    private record Measurements(KeyRange range, LoadMeter load, SizeEstimate size) {}
+    private record Measurements(KeyRange range, LoadMeter load, VoteMeter votes, SizeEstimate size) {}
 
     private final NodeId self;
     private final Replicas replicas;
     private final Disk disk;
+private final BusyMeter busy;
     private final Map<ShardId, Measurements> measurements = new LinkedHashMap<>();
 
-    public LocalStatistics(NodeId self, Replicas replicas, Disk disk) {
+    public LocalStatistics(NodeId self, Replicas replicas, Disk disk, long nowNanos) {
+busy = new BusyMeter(nowNanos);
         this.self = self;
         this.replicas = replicas;
         this.disk = disk;
@@ -55,9 +60,23 @@ public final class LocalStatistics {
         return self;
     }
 
-    void count(ReplicaSlot<?> slot, Operation operation, long nowNanos) {
-        of(slot, nowNanos).load.count(operation, slot.store.descriptor(), nowNanos);
-    }
+    void count(ReplicaSlot<?> slot, Request request, long nowNanos) {
+Measurements its = of(slot, nowNanos);
+its.load.count(request.operation(), slot.store.descriptor(), nowNanos);
+its.votes.count(request, nowNanos);
+}
+
+public void turnTook(long nanos) {
+busy.turnTook(nanos);
+}
+
+/// What goes with this report about all replicas.
+NodeWork work(NodeStatistics report, long nowNanos) {
+SortedMap<ShardId, NodeId> coordinators = new TreeMap<>();
+for (ReplicaStatistics each : report.replicas())
+if (each.leads()) known(each).votes.mainCoordinator(each.load(), nowNanos).ifPresent(node -> coordinators.put(each.shard(), node));
+return new NodeWork(busy.percent(nowNanos), coordinators);
+}
 
     /// The report about all replicas, without keys.
     public NodeStatistics report(long nowNanos) {
@@ -92,7 +111,7 @@ public final class LocalStatistics {
 
     private ReplicaStatistics measure(ReplicaSlot<?> slot, long nowNanos) {
         Measurements its = of(slot, nowNanos);
-        return statistics(slot, its.size.bytes(slot.store, nowNanos), its.load.load(nowNanos));
+        return statistics(slot, its.size.bytesWithOutcomes(slot.store, nowNanos), its.load.load(nowNanos));
     }
 
     private List<ReplicaStatistics> measure(ReadSize size, long nowNanos) {
@@ -150,7 +169,7 @@ public final class LocalStatistics {
         if (known != null && known.range.equals(range)) return known;
         if (measurements.size() > 2 * replicas.all().size())
             measurements.keySet().removeIf(shard -> replicas.of(shard) == null);
-        Measurements fresh = new Measurements(range, new LoadMeter(nowNanos), new SizeEstimate());
+        Measurements fresh = new Measurements(range, new LoadMeter(nowNanos), new VoteMeter(), new SizeEstimate());
         measurements.put(slot.shard(), fresh);
         return fresh;
     }

@@ -1,5 +1,6 @@
 package io.capstan.node.statistics;
 
+import io.capstan.core.request.Request;
 import static io.capstan.core.request.Refusal.refused;
 
 import io.capstan.core.Bytes;
@@ -56,7 +57,7 @@ public final class StatisticsCollector implements HostPart {
 
     private record OpenSurvey(Survey survey, long deadlineNanos, Consumer<Outcome> client) {}
 
-    private record PolledReport(NodeStatistics report, long askedNanos) {}
+    private record PolledReport(NodeStatistics report, Optional<NodeWork> work, long askedNanos) {}
 
     private final LocalStatistics local;
     private final Catalog catalog;
@@ -90,8 +91,8 @@ public final class StatisticsCollector implements HostPart {
     }
 
     /// A request has arrived at a replica of this node.
-    public void count(ReplicaSlot<?> slot, Operation operation, CurrentTime now) {
-        local.count(slot, operation, now.monotonicNanos());
+    public void count(ReplicaSlot<?> slot, Request request, CurrentTime now) {
+        local.count(slot, request, now.monotonicNanos());
     }
 
     /// The latest reports of the live nodes. They are asked again in this turn, so a caller that
@@ -115,7 +116,14 @@ public final class StatisticsCollector implements HostPart {
                         .toList());
     }
 
-    /// Calls `client` once, in this turn or a later one.
+    /// What came with the reports of [#latest].
+public SortedMap<NodeId, NodeWork> work() {
+SortedMap<NodeId, NodeWork> all = new TreeMap<>();
+polled.forEach((node, its) -> its.work.ifPresent(work -> all.put(node, work)));
+return all;
+}
+
+/// Calls `client` once, in this turn or a later one.
     public void answer(StatisticsRequest request, CurrentTime now, Consumer<Outcome> client) {
         Optional<Outcome.Refused> refusal = refusal(request);
         if (refusal.isPresent()) {
@@ -161,24 +169,29 @@ public final class StatisticsCollector implements HostPart {
         for (NodeId node : nodes) {
             if (!node.equals(local.self())) messages.sendStatistics(node, body);
             else
-                reported(question.survey(), local.report(question.request(), now.monotonicNanos()));
+                reported(reportFor(question, now.monotonicNanos()));
         }
     }
 
     /// A message of another node has arrived.
     public void received(NodeId from, Bytes body, CurrentTime now) {
         switch (StatisticsMessage.decode(body)) {
-            case Question(long survey, StatisticsRequest request) -> {
-                NodeStatistics report = local.report(request, now.monotonicNanos());
-                messages.sendStatistics(from, new Report(survey, report).encode());
-            }
-            case Report(long survey, NodeStatistics report) -> reported(survey, report);
+            case Question question -> messages.sendStatistics(from, reportFor(question, now.monotonicNanos()).encode());
+case Report report -> reported(report);
         }
     }
 
-    private void reported(long number, NodeStatistics report) {
+    private Report reportFor(Question question, long nowNanos) {
+NodeStatistics report = local.report(question.request(), nowNanos);
+boolean withWork = question.request().equals(EVERYTHING) && version.allows(Feature.WORK_REPORTS);
+return new Report(question.survey(), report, withWork ? Optional.of(local.work(report, nowNanos)) : Optional.empty());
+}
+
+private void reported(Report message) {
+long number = message.survey();
+NodeStatistics report = message.statistics();
         Long askedNanos = polls.get(number);
-        if (askedNanos != null) polled.put(report.node(), new PolledReport(report, askedNanos));
+        if (askedNanos != null) polled.put(report.node(), new PolledReport(report, message.work(), askedNanos));
         OpenSurvey open = surveys.get(number);
         if (open == null) return;
         open.survey.add(report);

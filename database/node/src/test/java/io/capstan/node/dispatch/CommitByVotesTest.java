@@ -1,5 +1,7 @@
 package io.capstan.node.dispatch;
 
+import io.capstan.core.request.AdminOperation.ChangeSettings;
+import java.util.Map;
 import static io.capstan.core.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -88,7 +90,24 @@ class CommitByVotesTest {
     }
 
     @Test
-    void allVotesCommitWithoutTheirCoordinator() {
+    void leadersOnAnotherNodeCostASecondTripUntilTheBalancerGathersThem() {
+client.ask(leader, transfer(keys.firstKey(), cluster.node("n2")));
+cluster.run(Duration.ofSeconds(1));
+keys.values().forEach(key -> client.put(leader, table, key, "old"));
+long apart = millisPerHolder(CommitShortcuts.VOTES);
+assertThat(millisPerHolder(CommitShortcuts.NONE)).isEqualTo(apart + roundMillis);
+client.administer(leader, ShardId.NONE, new ChangeSettings(new TreeMap<>(Map.of("balancing", "on", "balance.delay", "500ms"))));
+
+for (int i = 0; i < 100; i++) {
+client.ask(leader, commit(begin(), List.of(), CommitShortcuts.VOTES));
+cluster.run(Duration.ofMillis(100));
+}
+
+assertThat(millisPerHolder(CommitShortcuts.VOTES)).isEqualTo(CLIENT_MILLIS + roundMillis).isLessThan(apart);
+}
+
+@Test
+void allVotesCommitWithoutTheirCoordinator() {
         loseCoordinatorWithAllVotes();
 
         for (String key : keys.values())

@@ -42,7 +42,7 @@ record LeaderHandover(Nodes nodes) implements Handover {
         if (shard.view.pinnedLeaders().contains(nodes.get(from).id())
                 || shard.view.pinnedLeaders().contains(nodes.get(to).id()))
             return Optional.of(Obstacle.PINNED);
-        return obstacleAtTarget(from, to);
+        return shard.staysWithGroup ? Optional.of(Obstacle.GROUP) : obstacleAtTarget(from, to);
     }
 
     Optional<Obstacle> obstacleAtTarget(int from, int to) {

@@ -1,5 +1,7 @@
 package io.capstan.placement.balance;
 
+import java.util.SortedMap;
+import java.util.TreeMap;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Localities;
 import io.capstan.placement.balance.NodeView.State;
@@ -23,7 +25,10 @@ final class Nodes {
 
     final List<NodeId> withoutNewLeaders = new ArrayList<>();
 
-    Nodes(List<NodeView> nodes, Localities localities) {
+    /// The share of its time that a node spends in turns, if it has reported that.
+final SortedMap<NodeId, Double> busyShares = new TreeMap<>();
+
+Nodes(List<NodeView> nodes, Localities localities) {
         this.localities = localities;
         views = nodes.stream().sorted(Comparator.comparing(NodeView::id)).toList();
         ids = views.stream().mapToLong(node -> node.id().value()).toArray();
@@ -58,7 +63,12 @@ final class Nodes {
         return node >= 0 && get(node).state() == State.READY;
     }
 
-    boolean stays(int node) {
+    /// A node that is unknown or has not reported counts as busy.
+boolean isBusy(int node, double share) {
+return node < 0 || busyShares.getOrDefault(get(node).id(), 1.0) >= share;
+}
+
+boolean stays(int node) {
         return get(node).state() != State.LEAVING;
     }
 

@@ -25,6 +25,9 @@ final class PlannedShard {
     /// Also once this round has a step for it.
     boolean busy;
 
+/// Only [LeaderGroups] chooses its leader.
+boolean staysWithGroup;
+
     PlannedShard(
             ShardView view,
             PlacementRule rule,

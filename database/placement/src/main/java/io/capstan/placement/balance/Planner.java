@@ -25,12 +25,14 @@ import java.util.stream.Stream;
 /// | 1 | splits and merges | [Resizing] |
 /// | 2 | moves and transfers that regions and zones ask for | [Repairs] |
 /// | 3 | moves of replicas | [Leveling] with [ReplicaHandover] |
-/// | 4 | transfers of leadership | [Leveling] with [LeaderHandover] |
+/// | 4 | transfers that join the leaders of shards which commit together | [LeaderGroups] |
+/// | 5 | other transfers of leadership | [Leveling] with [LeaderHandover] |
 public final class Planner {
     private final Nodes nodes;
     private final BalanceOptions options;
     private final Resizing resizing;
     private final Repairs repairs;
+private final LeaderGroups groups;
     private final Tally replicas;
     private final Tally bytes;
     private final Tally load;
@@ -54,7 +56,8 @@ public final class Planner {
     public Planner(List<NodeView> nodes, Localities localities, BalanceOptions options) {
         this.nodes = new Nodes(nodes, localities);
         repairs = new Repairs(this.nodes, options);
-        this.options = options;
+        groups = new LeaderGroups(this.nodes);
+this.options = options;
         resizing = new Resizing(this.nodes, options);
         replicas = tally(Measure.REPLICAS, "");
         bytes = tally(Measure.BYTES, "");
@@ -84,7 +87,16 @@ public final class Planner {
         leaderTallies.add(tableLeaders.getLast());
     }
 
-    public void add(ShardView view) {
+    /// Adds a shard that often commits together with others of its table. `coordinator` runs most of these commits, or is [NodeId#NONE].
+public void addToGroup(ShardView view, NodeId coordinator) {
+groups.add(count(view), coordinator);
+}
+
+public void add(ShardView view) {
+count(view);
+}
+
+private PlannedShard count(ShardView view) {
         // A shard that its entry confines says nothing about how evenly the table is spread.
         PlannedShard shard =
                 view.ownPlacement()
@@ -107,6 +119,7 @@ public final class Planner {
         }
         resizing.add(shard);
         repairs.add(shard);
+return shard;
     }
 
     /// The system group counts in no share. It moves only to spread over regions and zones.
@@ -115,7 +128,12 @@ public final class Planner {
         repairs.add(new PlannedShard(view, anywhere, nodes, List.of(), List.of()));
     }
 
-    /// The node gets no replica in this round.
+    /// The node spends this share of its time in turns.
+public void setBusyShare(NodeId node, double share) {
+nodes.busyShares.put(node, share);
+}
+
+/// The node gets no replica in this round.
     public void withholdReplicas(NodeId node) {
         nodes.withoutNewReplicas.add(node);
     }
@@ -137,6 +155,7 @@ public final class Planner {
         resizing.plan(limits.splitsAndMerges(), steps, notes);
         int moves = repairs.planMoves(round, limits.moves(), steps, notes);
         int transfers = repairs.planTransfers(limits.transfers(), steps);
+transfers += groups.planTransfers(limits.transfers() - transfers, steps);
         new Leveling(nodes, new ReplicaHandover(nodes, options))
                 .plan(ofReplicas, round, limits.moves() - moves, steps, notes);
         new Leveling(nodes, new LeaderHandover(nodes))

@@ -1,5 +1,6 @@
 package io.capstan.placement.balance;
 
+import io.capstan.core.catalog.ClusterSetting;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.TablePolicy;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// | step | when |
 /// | --- | --- |
 /// | split at the middle of the bytes | the shard is larger than `split.size` |
-/// | split at the middle of the load | it has been hot for a while, and there is a second node |
+/// | split at the middle of the load | it has been hot for a while, its leader is busy, and there is a second node |
 /// | merge | two neighbours have long been cold, are small together, and the right one is almost empty |
 ///
 /// Invariants
@@ -40,7 +41,12 @@ final class Resizing {
     /// times as much; sizes are only estimates. Larger shards stay.
     private static final long MAX_ABSORBED_BYTES = 1L << 20;
 
-    private final Nodes nodes;
+    /// A node whose turns take this share of its time is busy: it serves its sockets between them.
+private static final double BUSY_SHARE = 0.5;
+
+private static final long DEFAULT_SPLIT_LOAD = Long.parseLong(ClusterSetting.SPLIT_LOAD.defaultValue());
+
+private final Nodes nodes;
     private final BalanceOptions options;
     private final List<PlannedShard> oversized = new ArrayList<>();
     private final List<Neighbours> undersized = new ArrayList<>();
@@ -126,13 +132,20 @@ final class Resizing {
                     "it is one partition, which is never divided; capstan directory list --all names it");
         if (splitKey(usage).filter(key -> isInside(shard.view, key)).isEmpty())
             return Optional.of(whyNoKey(usage));
-        if (Arrays.stream(shard.holders)
+        if (!isLarge(usage) && !needsRelief(shard))
+return Optional.of("its leader has time left, and commits over two shards cost more");
+if (Arrays.stream(shard.holders)
                 .anyMatch(node -> nodes.replicas(node) >= options.maxShardsPerNode()))
             return Optional.of(Obstacle.SHARD_LIMIT.text + "; add nodes, or raise it");
         return Optional.empty();
     }
 
-    private static boolean isInside(ShardView shard, Bytes key) {
+    /// Whoever has lowered `split.load` wants splits before a node is busy.
+private boolean needsRelief(PlannedShard shard) {
+return options.splitLoad() < DEFAULT_SPLIT_LOAD || nodes.isBusy(shard.leader, BUSY_SHARE);
+}
+
+private static boolean isInside(ShardView shard, Bytes key) {
         return shard.range().contains(key) && !key.equals(shard.range().from());
     }
 

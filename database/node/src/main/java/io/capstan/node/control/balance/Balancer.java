@@ -127,7 +127,7 @@ public final class Balancer implements JobSource {
                         settings.maxShardsPerNode(),
                         settings.balanceDelay());
         var nodes = new NodeViews(context, reports, options, node -> upFor(node, nowNanos));
-        return Optional.of(new Round(context, reports, options, history, nodes));
+        return Optional.of(new Round(context, reports, statistics.work(), options, history, nodes));
     }
 
     private Duration upFor(NodeId node, long nowNanos) {

@@ -1,5 +1,11 @@
 package io.capstan.node.control.balance;
 
+import java.util.SortedMap;
+import io.capstan.placement.balance.ShardView;
+import java.util.TreeMap;
+import io.capstan.core.id.NodeId;
+import java.util.Optional;
+import io.capstan.node.statistics.NodeWork;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -30,14 +36,16 @@ final class Round {
     private final History history;
     private final Planner planner;
     private final ShardViews views;
-    private final long startNanos;
+    private final BalanceOptions options;
+private final SortedMap<ShardId, NodeId> coordinators = new TreeMap<>();
+private final long startNanos;
     private final Deque<TableEntry> tables = new ArrayDeque<>();
     private final Deque<ShardDescriptor> shardsOfFirst = new ArrayDeque<>();
     private int added;
 
     Round(
             JobContext context,
-            ClusterStatistics statistics,
+            ClusterStatistics statistics, SortedMap<NodeId, NodeWork> work,
             BalanceOptions options,
             History history,
             NodeViews nodes) {
@@ -46,7 +54,12 @@ final class Round {
         this.nodes = nodes;
         Localities localities = Localities.in(catalog.rows());
         planner = new Planner(nodes.all(), localities, options);
-        views = new ShardViews(context, statistics, options, history, nodes);
+        this.options = options;
+work.forEach((node, its) -> {
+planner.setBusyShare(node, its.busyPercent() / 100.0);
+coordinators.putAll(its.coordinators());
+});
+views = new ShardViews(context, statistics, options, history, nodes);
         startNanos = context.now().monotonicNanos();
         for (TableEntry table : catalog.tables())
             if (!table.id().equals(TableId.SYSTEM)) tables.add(table);
@@ -68,13 +81,20 @@ final class Round {
                         table, Placement.in(catalog.rows(), table.id()), shardsOfFirst.size());
             }
             for (; !shardsOfFirst.isEmpty() && added < end; added++)
-                planner.add(views.of(table, shardsOfFirst.removeFirst()));
+                add(table, shardsOfFirst.removeFirst());
             if (shardsOfFirst.isEmpty()) tables.removeFirst();
         }
         return tables.isEmpty();
     }
 
-    boolean lacksFigures() {
+    private void add(TableEntry table, ShardDescriptor shard) {
+ShardView view = views.of(table, shard);
+history.of(shard, startNanos, options.delay()).votes
+.update(Optional.ofNullable(coordinators.get(shard.shard())), options, startNanos)
+.ifPresentOrElse(node -> planner.addToGroup(view, node), () -> planner.add(view));
+}
+
+boolean lacksFigures() {
         return views.unknown() * KNOWN_PER_UNKNOWN > added;
     }
 
