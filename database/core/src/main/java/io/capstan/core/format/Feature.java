@@ -156,8 +156,8 @@ public enum Feature {
     /// Commits by votes, and commits whose outcomes are kept for minutes. An older node could not
     /// decode their steps.
     COMMIT_SHORTCUTS(14),
-/// The report that says how busy a node is, and which of its shards commit together.
-WORK_REPORTS(14),
+    /// The report that says how busy a node is, and which of its shards commit together.
+    WORK_REPORTS(14),
     /// The commit that deletes a range of rows, and its record in a shard.
     CLEARED_RANGES(14),
     /// The row by which schema changes of SQL's tables run side by side. An older node would not

@@ -43,7 +43,11 @@ final class ActorWiring {
         Catalog catalog = base.catalog;
         statistics =
                 new StatisticsCollector(
-                        new LocalStatistics(self, storage.replicas, base.ports.disk(), base.clock.now().monotonicNanos()),
+                        new LocalStatistics(
+                                self,
+                                storage.replicas,
+                                base.ports.disk(),
+                                base.clock.now().monotonicNanos()),
                         catalog,
                         storage.versions,
                         this::liveness,

@@ -194,7 +194,7 @@ public final class Host {
     /// The last turn has taken this long. A host that is told so keeps its turns short under load.
     public void turnTook(long nanos) {
         overload.turnTook(nanos);
-statistics.turnTook(nanos);
+        statistics.turnTook(nanos);
     }
 
     /// Whether a turn would do something now, apart from due timers.

@@ -1,15 +1,12 @@
 package io.capstan.node.statistics;
 
-import java.util.SortedMap;
-import io.capstan.core.request.Request;
-import java.util.TreeMap;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation.StatisticsRequest;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadSize;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadStatistics;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.Request;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.statistics.Load;
@@ -26,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Measures this node's replicas and writes its reports. It gives no input to a replica, so idle
 /// shards stay asleep.
@@ -41,16 +40,17 @@ public final class LocalStatistics {
     private static final int MAX_MIDDLE_KEY_SEARCHES = 2;
 
     /// What is known about one replica, for as long as it has these bounds.
-    private record Measurements(KeyRange range, LoadMeter load, VoteMeter votes, SizeEstimate size) {}
+    private record Measurements(
+            KeyRange range, LoadMeter load, VoteMeter votes, SizeEstimate size) {}
 
     private final NodeId self;
     private final Replicas replicas;
     private final Disk disk;
-private final BusyMeter busy;
+    private final BusyMeter busy;
     private final Map<ShardId, Measurements> measurements = new LinkedHashMap<>();
 
     public LocalStatistics(NodeId self, Replicas replicas, Disk disk, long nowNanos) {
-busy = new BusyMeter(nowNanos);
+        busy = new BusyMeter(nowNanos);
         this.self = self;
         this.replicas = replicas;
         this.disk = disk;
@@ -61,22 +61,26 @@ busy = new BusyMeter(nowNanos);
     }
 
     void count(ReplicaSlot<?> slot, Request request, long nowNanos) {
-Measurements its = of(slot, nowNanos);
-its.load.count(request.operation(), slot.store.descriptor(), nowNanos);
-its.votes.count(request, nowNanos);
-}
+        Measurements its = of(slot, nowNanos);
+        its.load.count(request.operation(), slot.store.descriptor(), nowNanos);
+        its.votes.count(request, nowNanos);
+    }
 
-public void turnTook(long nanos) {
-busy.turnTook(nanos);
-}
+    public void turnTook(long nanos) {
+        busy.turnTook(nanos);
+    }
 
-/// What goes with this report about all replicas.
-NodeWork work(NodeStatistics report, long nowNanos) {
-SortedMap<ShardId, NodeId> coordinators = new TreeMap<>();
-for (ReplicaStatistics each : report.replicas())
-if (each.leads()) known(each).votes.mainCoordinator(each.load(), nowNanos).ifPresent(node -> coordinators.put(each.shard(), node));
-return new NodeWork(busy.percent(nowNanos), coordinators);
-}
+    /// What goes with this report about all replicas.
+    NodeWork work(NodeStatistics report, long nowNanos) {
+        SortedMap<ShardId, NodeId> coordinators = new TreeMap<>();
+        for (ReplicaStatistics each : report.replicas())
+            if (each.leads())
+                known(each)
+                        .votes
+                        .mainCoordinator(each.load(), nowNanos)
+                        .ifPresent(node -> coordinators.put(each.shard(), node));
+        return new NodeWork(busy.percent(nowNanos), coordinators);
+    }
 
     /// The report about all replicas, without keys.
     public NodeStatistics report(long nowNanos) {
@@ -111,7 +115,8 @@ return new NodeWork(busy.percent(nowNanos), coordinators);
 
     private ReplicaStatistics measure(ReplicaSlot<?> slot, long nowNanos) {
         Measurements its = of(slot, nowNanos);
-        return statistics(slot, its.size.bytesWithOutcomes(slot.store, nowNanos), its.load.load(nowNanos));
+        return statistics(
+                slot, its.size.bytesWithOutcomes(slot.store, nowNanos), its.load.load(nowNanos));
     }
 
     private List<ReplicaStatistics> measure(ReadSize size, long nowNanos) {
@@ -169,7 +174,9 @@ return new NodeWork(busy.percent(nowNanos), coordinators);
         if (known != null && known.range.equals(range)) return known;
         if (measurements.size() > 2 * replicas.all().size())
             measurements.keySet().removeIf(shard -> replicas.of(shard) == null);
-        Measurements fresh = new Measurements(range, new LoadMeter(nowNanos), new VoteMeter(), new SizeEstimate());
+        Measurements fresh =
+                new Measurements(
+                        range, new LoadMeter(nowNanos), new VoteMeter(), new SizeEstimate());
         measurements.put(slot.shard(), fresh);
         return fresh;
     }

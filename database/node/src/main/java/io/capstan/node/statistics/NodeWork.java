@@ -1,11 +1,12 @@
 package io.capstan.node.statistics;
 
-import io.capstan.core.wire.WireReader;
-import java.util.TreeMap;
-import java.util.SortedMap;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.wire.WireWriter;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /// What a node's report tells only the balancer.
 ///
 /// - `busyPercent`: how much of its recent time the node has spent in turns.

@@ -13,7 +13,7 @@ final class SizeEstimate {
     private static final long RETRY_NANOS = 5_000_000_000L;
 
     private long bytes;
-private long outcomeBytes;
+    private long outcomeBytes;
     private long atIndex = -1;
     private long atNanos;
     private long lookedAtNanos;
@@ -26,7 +26,7 @@ private long outcomeBytes;
         lookedAtNanos = nowNanos;
         if (store.writtenIndex() != atIndex || nowNanos - atNanos >= MAX_AGE_NANOS) {
             bytes = store.estimatedBytes();
-outcomeBytes = store.transactions().outcomes().estimatedBytes(store.appliedStamp());
+            outcomeBytes = store.transactions().outcomes().estimatedBytes(store.appliedStamp());
             atIndex = store.writtenIndex();
             atNanos = nowNanos;
         }
@@ -34,12 +34,12 @@ outcomeBytes = store.transactions().outcomes().estimatedBytes(store.appliedStamp
     }
 
     /// What a move of the replica carries.
-long bytesWithOutcomes(ShardStore store, long nowNanos) {
-long rowBytes = bytes(store, nowNanos);
-return rowBytes + outcomeBytes;
-}
+    long bytesWithOutcomes(ShardStore store, long nowNanos) {
+        long rowBytes = bytes(store, nowNanos);
+        return rowBytes + outcomeBytes;
+    }
 
-/// Whether the size has changed by an eighth, or other rows may have replaced those that were
+    /// Whether the size has changed by an eighth, or other rows may have replaced those that were
     /// there a while ago.
     boolean needsMiddleKey() {
         if (Math.abs(bytes - bytesAtMiddleKey) > bytesAtMiddleKey / 8) return true;

@@ -1,6 +1,5 @@
 package io.capstan.node.statistics;
 
-import io.capstan.core.request.Request;
 import static io.capstan.core.request.Refusal.refused;
 
 import io.capstan.core.Bytes;
@@ -14,8 +13,8 @@ import io.capstan.core.request.AdminOperation.StatisticsRequest;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadSize;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadStatistics;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
 import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.core.statistics.NodeStatistics;
 import io.capstan.core.time.HybridTime;
@@ -117,13 +116,13 @@ public final class StatisticsCollector implements HostPart {
     }
 
     /// What came with the reports of [#latest].
-public SortedMap<NodeId, NodeWork> work() {
-SortedMap<NodeId, NodeWork> all = new TreeMap<>();
-polled.forEach((node, its) -> its.work.ifPresent(work -> all.put(node, work)));
-return all;
-}
+    public SortedMap<NodeId, NodeWork> work() {
+        SortedMap<NodeId, NodeWork> all = new TreeMap<>();
+        polled.forEach((node, its) -> its.work.ifPresent(work -> all.put(node, work)));
+        return all;
+    }
 
-/// Calls `client` once, in this turn or a later one.
+    /// Calls `client` once, in this turn or a later one.
     public void answer(StatisticsRequest request, CurrentTime now, Consumer<Outcome> client) {
         Optional<Outcome.Refused> refusal = refusal(request);
         if (refusal.isPresent()) {
@@ -168,30 +167,36 @@ return all;
         Bytes body = question.encode();
         for (NodeId node : nodes) {
             if (!node.equals(local.self())) messages.sendStatistics(node, body);
-            else
-                reported(reportFor(question, now.monotonicNanos()));
+            else reported(reportFor(question, now.monotonicNanos()));
         }
     }
 
     /// A message of another node has arrived.
     public void received(NodeId from, Bytes body, CurrentTime now) {
         switch (StatisticsMessage.decode(body)) {
-            case Question question -> messages.sendStatistics(from, reportFor(question, now.monotonicNanos()).encode());
-case Report report -> reported(report);
+            case Question question ->
+                    messages.sendStatistics(
+                            from, reportFor(question, now.monotonicNanos()).encode());
+            case Report report -> reported(report);
         }
     }
 
     private Report reportFor(Question question, long nowNanos) {
-NodeStatistics report = local.report(question.request(), nowNanos);
-boolean withWork = question.request().equals(EVERYTHING) && version.allows(Feature.WORK_REPORTS);
-return new Report(question.survey(), report, withWork ? Optional.of(local.work(report, nowNanos)) : Optional.empty());
-}
+        NodeStatistics report = local.report(question.request(), nowNanos);
+        boolean withWork =
+                question.request().equals(EVERYTHING) && version.allows(Feature.WORK_REPORTS);
+        return new Report(
+                question.survey(),
+                report,
+                withWork ? Optional.of(local.work(report, nowNanos)) : Optional.empty());
+    }
 
-private void reported(Report message) {
-long number = message.survey();
-NodeStatistics report = message.statistics();
+    private void reported(Report message) {
+        long number = message.survey();
+        NodeStatistics report = message.statistics();
         Long askedNanos = polls.get(number);
-        if (askedNanos != null) polled.put(report.node(), new PolledReport(report, message.work(), askedNanos));
+        if (askedNanos != null)
+            polled.put(report.node(), new PolledReport(report, message.work(), askedNanos));
         OpenSurvey open = surveys.get(number);
         if (open == null) return;
         open.survey.add(report);

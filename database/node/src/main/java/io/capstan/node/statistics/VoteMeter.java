@@ -1,12 +1,13 @@
 package io.capstan.node.statistics;
 
-import java.util.SortedMap;
-import io.capstan.core.request.TransactionCommand;
-import java.util.TreeMap;
 import io.capstan.core.id.NodeId;
-import java.util.Optional;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.statistics.Load;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /// Counts the commits by votes in which a replica takes part, by their coordinators. The other
 /// shards of such a commit are always of the same table.
 final class VoteMeter {
@@ -23,17 +24,23 @@ final class VoteMeter {
 
     void count(Request request, long nowNanos) {
         if (request.operation() instanceof TransactionCommand.Prepare prepare
-                && prepare.voteRequest().filter(TransactionCommand.VoteRequest::isBinding).isPresent())
-            byCoordinator.computeIfAbsent(request.origin(), _ -> new RequestRates(nowNanos)).count(true, nowNanos);
+                && prepare.voteRequest()
+                        .filter(TransactionCommand.VoteRequest::isBinding)
+                        .isPresent())
+            byCoordinator
+                    .computeIfAbsent(request.origin(), _ -> new RequestRates(nowNanos))
+                    .count(true, nowNanos);
     }
 
     /// Empty if these commits are a small part of the load; [NodeId#NONE] if no node runs most.
     Optional<NodeId> mainCoordinator(Load load, long nowNanos) {
         double all = 0;
         for (RequestRates rates : byCoordinator.values()) all += rates.load(nowNanos).perSecond();
-        if (all < Math.max(MIN_PER_SECOND, MIN_SHARE_OF_WRITES * load.writesPerSecond())) return Optional.empty();
+        if (all < Math.max(MIN_PER_SECOND, MIN_SHARE_OF_WRITES * load.writesPerSecond()))
+            return Optional.empty();
         for (var each : byCoordinator.entrySet())
-            if (each.getValue().load(nowNanos).perSecond() >= MAIN_COORDINATOR_SHARE * all) return Optional.of(each.getKey());
+            if (each.getValue().load(nowNanos).perSecond() >= MAIN_COORDINATOR_SHARE * all)
+                return Optional.of(each.getKey());
         return Optional.of(NodeId.NONE);
     }
 }

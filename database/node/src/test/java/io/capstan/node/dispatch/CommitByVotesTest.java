@@ -1,7 +1,5 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.request.AdminOperation.ChangeSettings;
-import java.util.Map;
 import static io.capstan.core.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +8,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.AdminOperation.ChangeSettings;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
@@ -37,6 +36,7 @@ import io.capstan.node.harness.TestNode;
 import io.capstan.transaction.coordinator.VotesMark;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -91,23 +91,29 @@ class CommitByVotesTest {
 
     @Test
     void leadersOnAnotherNodeCostASecondTripUntilTheBalancerGathersThem() {
-client.ask(leader, transfer(keys.firstKey(), cluster.node("n2")));
-cluster.run(Duration.ofSeconds(1));
-keys.values().forEach(key -> client.put(leader, table, key, "old"));
-long apart = millisPerHolder(CommitShortcuts.VOTES);
-assertThat(millisPerHolder(CommitShortcuts.NONE)).isEqualTo(apart + roundMillis);
-client.administer(leader, ShardId.NONE, new ChangeSettings(new TreeMap<>(Map.of("balancing", "on", "balance.delay", "500ms"))));
+        client.ask(leader, transfer(keys.firstKey(), cluster.node("n2")));
+        cluster.run(Duration.ofSeconds(1));
+        keys.values().forEach(key -> client.put(leader, table, key, "old"));
+        long apart = millisPerHolder(CommitShortcuts.VOTES);
+        assertThat(millisPerHolder(CommitShortcuts.NONE)).isEqualTo(apart + roundMillis);
+        client.administer(
+                leader,
+                ShardId.NONE,
+                new ChangeSettings(
+                        new TreeMap<>(Map.of("balancing", "on", "balance.delay", "500ms"))));
 
-for (int i = 0; i < 100; i++) {
-client.ask(leader, commit(begin(), List.of(), CommitShortcuts.VOTES));
-cluster.run(Duration.ofMillis(100));
-}
+        for (int i = 0; i < 100; i++) {
+            client.ask(leader, commit(begin(), List.of(), CommitShortcuts.VOTES));
+            cluster.run(Duration.ofMillis(100));
+        }
 
-assertThat(millisPerHolder(CommitShortcuts.VOTES)).isEqualTo(CLIENT_MILLIS + roundMillis).isLessThan(apart);
-}
+        assertThat(millisPerHolder(CommitShortcuts.VOTES))
+                .isEqualTo(CLIENT_MILLIS + roundMillis)
+                .isLessThan(apart);
+    }
 
-@Test
-void allVotesCommitWithoutTheirCoordinator() {
+    @Test
+    void allVotesCommitWithoutTheirCoordinator() {
         loseCoordinatorWithAllVotes();
 
         for (String key : keys.values())

@@ -1,7 +1,5 @@
 package io.capstan.node.statistics;
 
-import java.util.Map;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
@@ -27,7 +25,9 @@ import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// What a client learns about the sizes and loads of a table with one shard.
@@ -148,11 +148,19 @@ class StatisticsTest {
         assertThat(ask(new ReadSize(table, List.of(KeyRange.ALL)))).hasSize(1);
     }
 
-@Test
-void theBytesOfANodesWorkStayTheSame() {
-var work = new NodeWork(50, new TreeMap<>(Map.of(new ShardId(5), new NodeId(6))));
-var report = new StatisticsMessage.Report(7, new NodeStatistics(new NodeId(1), 2, 3, 4, List.of()), Optional.of(work));
-assertThat(report.encode().hex()).isEqualTo("030000000000000007" + "000000000000000102030400" + "3201050000000000000006");
-assertThat(StatisticsMessage.decode(report.encode())).isEqualTo(report);
-}
+    @Test
+    void theBytesOfANodesWorkStayTheSame() {
+        var work = new NodeWork(50, new TreeMap<>(Map.of(new ShardId(5), new NodeId(6))));
+        var report =
+                new StatisticsMessage.Report(
+                        7,
+                        new NodeStatistics(new NodeId(1), 2, 3, 4, List.of()),
+                        Optional.of(work));
+        assertThat(report.encode().hex())
+                .isEqualTo(
+                        "030000000000000007"
+                                + "000000000000000102030400"
+                                + "3201050000000000000006");
+        assertThat(StatisticsMessage.decode(report.encode())).isEqualTo(report);
+    }
 }

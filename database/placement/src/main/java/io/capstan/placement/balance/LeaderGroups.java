@@ -1,11 +1,12 @@
 package io.capstan.placement.balance;
 
-import java.util.ArrayList;
-import io.capstan.core.id.TableId;
-import java.util.TreeMap;
 import io.capstan.core.id.NodeId;
-import java.util.SortedMap;
+import io.capstan.core.id.TableId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /// Gives the shards of a table that commit together one leader. A commit among them then takes one
 /// round of replication, and no further trip between nodes.
 ///
@@ -46,7 +47,8 @@ final class LeaderGroups {
             for (Member member : group) {
                 PlannedShard shard = member.shard();
                 if (!shard.isOn(home)) continue;
-                if (steps.size() - before < limit && canGather(shard, home)) steps.add(gather(shard, home));
+                if (steps.size() - before < limit && canGather(shard, home))
+                    steps.add(gather(shard, home));
                 shard.staysWithGroup = true;
             }
         }
@@ -69,7 +71,9 @@ final class LeaderGroups {
     }
 
     private boolean canLead(int node, PlannedShard shard) {
-        return nodes.isReady(node) && shard.isOn(node) && shard.rule.prefersAsLeader(nodes.get(node).id());
+        return nodes.isReady(node)
+                && shard.isOn(node)
+                && shard.rule.prefersAsLeader(nodes.get(node).id());
     }
 
     private boolean canGather(PlannedShard shard, int home) {
@@ -83,6 +87,7 @@ final class LeaderGroups {
     private Step gather(PlannedShard shard, int home) {
         shard.busy = true;
         for (Tally tally : shard.leaderTallies) tally.transfer(shard.leader, home, shard.view);
-        return leaders.take(shard, shard.leader, home, "it commits together with other shards of its table");
+        return leaders.take(
+                shard, shard.leader, home, "it commits together with other shards of its table");
     }
 }

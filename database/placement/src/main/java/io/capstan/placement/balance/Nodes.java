@@ -1,7 +1,5 @@
 package io.capstan.placement.balance;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Localities;
 import io.capstan.placement.balance.NodeView.State;
@@ -9,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The nodes of one round, numbered from 0 in the order of their ids, and the shards on each.
 final class Nodes {
@@ -26,9 +26,9 @@ final class Nodes {
     final List<NodeId> withoutNewLeaders = new ArrayList<>();
 
     /// The share of its time that a node spends in turns, if it has reported that.
-final SortedMap<NodeId, Double> busyShares = new TreeMap<>();
+    final SortedMap<NodeId, Double> busyShares = new TreeMap<>();
 
-Nodes(List<NodeView> nodes, Localities localities) {
+    Nodes(List<NodeView> nodes, Localities localities) {
         this.localities = localities;
         views = nodes.stream().sorted(Comparator.comparing(NodeView::id)).toList();
         ids = views.stream().mapToLong(node -> node.id().value()).toArray();
@@ -64,11 +64,11 @@ Nodes(List<NodeView> nodes, Localities localities) {
     }
 
     /// A node that is unknown or has not reported counts as busy.
-boolean isBusy(int node, double share) {
-return node < 0 || busyShares.getOrDefault(get(node).id(), 1.0) >= share;
-}
+    boolean isBusy(int node, double share) {
+        return node < 0 || busyShares.getOrDefault(get(node).id(), 1.0) >= share;
+    }
 
-boolean stays(int node) {
+    boolean stays(int node) {
         return get(node).state() != State.LEAVING;
     }
 

@@ -25,8 +25,8 @@ final class PlannedShard {
     /// Also once this round has a step for it.
     boolean busy;
 
-/// Only [LeaderGroups] chooses its leader.
-boolean staysWithGroup;
+    /// Only [LeaderGroups] chooses its leader.
+    boolean staysWithGroup;
 
     PlannedShard(
             ShardView view,

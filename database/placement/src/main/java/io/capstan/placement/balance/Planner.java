@@ -32,7 +32,7 @@ public final class Planner {
     private final BalanceOptions options;
     private final Resizing resizing;
     private final Repairs repairs;
-private final LeaderGroups groups;
+    private final LeaderGroups groups;
     private final Tally replicas;
     private final Tally bytes;
     private final Tally load;
@@ -57,7 +57,7 @@ private final LeaderGroups groups;
         this.nodes = new Nodes(nodes, localities);
         repairs = new Repairs(this.nodes, options);
         groups = new LeaderGroups(this.nodes);
-this.options = options;
+        this.options = options;
         resizing = new Resizing(this.nodes, options);
         replicas = tally(Measure.REPLICAS, "");
         bytes = tally(Measure.BYTES, "");
@@ -87,16 +87,17 @@ this.options = options;
         leaderTallies.add(tableLeaders.getLast());
     }
 
-    /// Adds a shard that often commits together with others of its table. `coordinator` runs most of these commits, or is [NodeId#NONE].
-public void addToGroup(ShardView view, NodeId coordinator) {
-groups.add(count(view), coordinator);
-}
+    /// Adds a shard that often commits together with others of its table. `coordinator` runs most
+    /// of these commits, or is [NodeId#NONE].
+    public void addToGroup(ShardView view, NodeId coordinator) {
+        groups.add(count(view), coordinator);
+    }
 
-public void add(ShardView view) {
-count(view);
-}
+    public void add(ShardView view) {
+        count(view);
+    }
 
-private PlannedShard count(ShardView view) {
+    private PlannedShard count(ShardView view) {
         // A shard that its entry confines says nothing about how evenly the table is spread.
         PlannedShard shard =
                 view.ownPlacement()
@@ -119,7 +120,7 @@ private PlannedShard count(ShardView view) {
         }
         resizing.add(shard);
         repairs.add(shard);
-return shard;
+        return shard;
     }
 
     /// The system group counts in no share. It moves only to spread over regions and zones.
@@ -129,11 +130,11 @@ return shard;
     }
 
     /// The node spends this share of its time in turns.
-public void setBusyShare(NodeId node, double share) {
-nodes.busyShares.put(node, share);
-}
+    public void setBusyShare(NodeId node, double share) {
+        nodes.busyShares.put(node, share);
+    }
 
-/// The node gets no replica in this round.
+    /// The node gets no replica in this round.
     public void withholdReplicas(NodeId node) {
         nodes.withoutNewReplicas.add(node);
     }
@@ -155,7 +156,7 @@ nodes.busyShares.put(node, share);
         resizing.plan(limits.splitsAndMerges(), steps, notes);
         int moves = repairs.planMoves(round, limits.moves(), steps, notes);
         int transfers = repairs.planTransfers(limits.transfers(), steps);
-transfers += groups.planTransfers(limits.transfers() - transfers, steps);
+        transfers += groups.planTransfers(limits.transfers() - transfers, steps);
         new Leveling(nodes, new ReplicaHandover(nodes, options))
                 .plan(ofReplicas, round, limits.moves() - moves, steps, notes);
         new Leveling(nodes, new LeaderHandover(nodes))

@@ -1,7 +1,7 @@
 package io.capstan.placement.balance;
 
-import io.capstan.core.catalog.ClusterSetting;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.ClusterSetting;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
@@ -42,11 +42,12 @@ final class Resizing {
     private static final long MAX_ABSORBED_BYTES = 1L << 20;
 
     /// A node whose turns take this share of its time is busy: it serves its sockets between them.
-private static final double BUSY_SHARE = 0.5;
+    private static final double BUSY_SHARE = 0.5;
 
-private static final long DEFAULT_SPLIT_LOAD = Long.parseLong(ClusterSetting.SPLIT_LOAD.defaultValue());
+    private static final long DEFAULT_SPLIT_LOAD =
+            Long.parseLong(ClusterSetting.SPLIT_LOAD.defaultValue());
 
-private final Nodes nodes;
+    private final Nodes nodes;
     private final BalanceOptions options;
     private final List<PlannedShard> oversized = new ArrayList<>();
     private final List<Neighbours> undersized = new ArrayList<>();
@@ -133,19 +134,19 @@ private final Nodes nodes;
         if (splitKey(usage).filter(key -> isInside(shard.view, key)).isEmpty())
             return Optional.of(whyNoKey(usage));
         if (!isLarge(usage) && !needsRelief(shard))
-return Optional.of("its leader has time left, and commits over two shards cost more");
-if (Arrays.stream(shard.holders)
+            return Optional.of("its leader has time left, and commits over two shards cost more");
+        if (Arrays.stream(shard.holders)
                 .anyMatch(node -> nodes.replicas(node) >= options.maxShardsPerNode()))
             return Optional.of(Obstacle.SHARD_LIMIT.text + "; add nodes, or raise it");
         return Optional.empty();
     }
 
     /// Whoever has lowered `split.load` wants splits before a node is busy.
-private boolean needsRelief(PlannedShard shard) {
-return options.splitLoad() < DEFAULT_SPLIT_LOAD || nodes.isBusy(shard.leader, BUSY_SHARE);
-}
+    private boolean needsRelief(PlannedShard shard) {
+        return options.splitLoad() < DEFAULT_SPLIT_LOAD || nodes.isBusy(shard.leader, BUSY_SHARE);
+    }
 
-private static boolean isInside(ShardView shard, Bytes key) {
+    private static boolean isInside(ShardView shard, Bytes key) {
         return shard.range().contains(key) && !key.equals(shard.range().from());
     }
 

@@ -28,7 +28,7 @@ class ResizingTest {
     private List<NodeView> nodes = new ModelCluster(3, 1).nodes;
     private TableEntry table = table(Map.of("partitioning", "range"));
     private int maxShards = 100;
-private double busyShare = 0.5;
+    private double busyShare = 0.5;
 
     private static TableEntry table(Map<String, String> options) {
         return new TableEntry(new TableId(2), "users", PolicyOptions.parse(options).orElseThrow());
@@ -66,7 +66,7 @@ private double busyShare = 0.5;
         Planner planner = new Planner(nodes, options);
         planner.beginTable(table, shards.size());
         nodes.forEach(node -> planner.setBusyShare(node.id(), busyShare));
-shards.forEach(planner::add);
+        shards.forEach(planner::add);
         return planner.plan(new Plan.Limits(0, 0, 4), 0);
     }
 
@@ -99,15 +99,15 @@ shards.forEach(planner::add);
 
     @Test
     void aLeaderWithTimeLeftSplitsOnlyBySize() {
-busyShare = 0.4;
-Plan plan = planFor(usage(MIB, 9_000, 60));
-assertThat(plan.steps()).isEmpty();
-assertThat(plan.notes().getFirst()).contains("its leader has time left");
-assertThat(splitKey(planFor(usage(300 * MIB, 9_000, 60)))).isPresent();
-}
+        busyShare = 0.4;
+        Plan plan = planFor(usage(MIB, 9_000, 60));
+        assertThat(plan.steps()).isEmpty();
+        assertThat(plan.notes().getFirst()).contains("its leader has time left");
+        assertThat(splitKey(planFor(usage(300 * MIB, 9_000, 60)))).isPresent();
+    }
 
-@Test
-void aHotRowIsReportedInstead() {
+    @Test
+    void aHotRowIsReportedInstead() {
         Plan plan = planFor(new Usage(MIB, 9_000, Duration.ofHours(1), key("m"), NONE, true));
         assertThat(plan.steps()).isEmpty();
         assertThat(plan.notes())

@@ -1,12 +1,7 @@
 package io.capstan.node.control.balance;
 
-import java.util.SortedMap;
-import io.capstan.placement.balance.ShardView;
-import java.util.TreeMap;
-import io.capstan.core.id.NodeId;
-import java.util.Optional;
-import io.capstan.node.statistics.NodeWork;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Localities;
@@ -15,11 +10,16 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.JobContext;
+import io.capstan.node.statistics.NodeWork;
 import io.capstan.placement.balance.BalanceOptions;
 import io.capstan.placement.balance.Plan;
 import io.capstan.placement.balance.Planner;
+import io.capstan.placement.balance.ShardView;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Shows the planner all shards, a limited number in each turn.
 final class Round {
@@ -37,15 +37,16 @@ final class Round {
     private final Planner planner;
     private final ShardViews views;
     private final BalanceOptions options;
-private final SortedMap<ShardId, NodeId> coordinators = new TreeMap<>();
-private final long startNanos;
+    private final SortedMap<ShardId, NodeId> coordinators = new TreeMap<>();
+    private final long startNanos;
     private final Deque<TableEntry> tables = new ArrayDeque<>();
     private final Deque<ShardDescriptor> shardsOfFirst = new ArrayDeque<>();
     private int added;
 
     Round(
             JobContext context,
-            ClusterStatistics statistics, SortedMap<NodeId, NodeWork> work,
+            ClusterStatistics statistics,
+            SortedMap<NodeId, NodeWork> work,
             BalanceOptions options,
             History history,
             NodeViews nodes) {
@@ -55,11 +56,11 @@ private final long startNanos;
         Localities localities = Localities.in(catalog.rows());
         planner = new Planner(nodes.all(), localities, options);
         this.options = options;
-work.forEach((node, its) -> {
-planner.setBusyShare(node, its.busyPercent() / 100.0);
-coordinators.putAll(its.coordinators());
-});
-views = new ShardViews(context, statistics, options, history, nodes);
+        work.forEach((node, its) -> {
+            planner.setBusyShare(node, its.busyPercent() / 100.0);
+            coordinators.putAll(its.coordinators());
+        });
+        views = new ShardViews(context, statistics, options, history, nodes);
         startNanos = context.now().monotonicNanos();
         for (TableEntry table : catalog.tables())
             if (!table.id().equals(TableId.SYSTEM)) tables.add(table);
@@ -88,13 +89,14 @@ views = new ShardViews(context, statistics, options, history, nodes);
     }
 
     private void add(TableEntry table, ShardDescriptor shard) {
-ShardView view = views.of(table, shard);
-history.of(shard, startNanos, options.delay()).votes
-.update(Optional.ofNullable(coordinators.get(shard.shard())), options, startNanos)
-.ifPresentOrElse(node -> planner.addToGroup(view, node), () -> planner.add(view));
-}
+        ShardView view = views.of(table, shard);
+        history.of(shard, startNanos, options.delay())
+                .votes
+                .update(Optional.ofNullable(coordinators.get(shard.shard())), options, startNanos)
+                .ifPresentOrElse(node -> planner.addToGroup(view, node), () -> planner.add(view));
+    }
 
-boolean lacksFigures() {
+    boolean lacksFigures() {
         return views.unknown() * KNOWN_PER_UNKNOWN > added;
     }
 

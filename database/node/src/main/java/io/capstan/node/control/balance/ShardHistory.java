@@ -15,7 +15,7 @@ final class ShardHistory {
     final KeyRange range;
     final Holds pinnedReplicas = new Holds();
     final Holds pinnedLeaders = new Holds();
-final VoteHistory votes = new VoteHistory();
+    final VoteHistory votes = new VoteHistory();
     List<NodeId> holders = List.of();
     NodeId leader = NodeId.NONE;
     long bytes;

@@ -1,8 +1,9 @@
 package io.capstan.node.control.balance;
 
 import io.capstan.core.id.NodeId;
-import java.util.Optional;
 import io.capstan.placement.balance.BalanceOptions;
+import java.util.Optional;
+
 /// Whether a shard commits together with others. That counts once its leaders have reported it for
 /// `balance.delay`, and until the hold time after their last report. So neither a burst nor a pause
 /// moves leaders.
@@ -19,7 +20,8 @@ final class VoteHistory {
             coordinator = reported;
         }
         boolean isSteady = lastNanos - firstNanos >= options.delay().toNanos();
-        if (nowNanos - lastNanos > (isSteady ? options.holdTime().toNanos() : 0)) coordinator = Optional.empty();
+        if (nowNanos - lastNanos > (isSteady ? options.holdTime().toNanos() : 0))
+            coordinator = Optional.empty();
         return isSteady ? coordinator : Optional.empty();
     }
 }
