@@ -271,13 +271,12 @@ final class ClusterTransaction implements KvTransaction {
         if (!keys.isEmpty()) shards.visit(keyspace, keys.getFirst());
         LockedRows locked =
                 suspendable(() -> {
-                    if (!hasLocked
-                            && !hasWritten
-                            && !staging.hasStaged()
+                    if (!staging.hasStaged()
                             && keys.size() == 1
                             && mode != KvTransaction.LockMode.KEY_SHARED
                             && policy == WaitPolicy.WAIT)
-                        expectations.verifyAndTryLock(keyspace, keys.getFirst(), clusterMode);
+                        expectations.verifyAndTryLock(
+                                keyspace, keys.getFirst(), clusterMode, !hasLocked && !hasWritten);
                     expectations.verify();
                     Table table = tables.get(keyspace);
                     hasLocked = true;

@@ -25,9 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Verifies the rows that a transaction [expects][KvTransaction#expect].
 ///
-/// They are read together with other keys of their table, with a page, and with the first lock of a
-/// transaction; otherwise just before the lock. A commit requires the versions that those reads
-/// found.
+/// They are read together with other keys of their table, with a page, and with the lock of one
+/// key; otherwise just before the lock. A commit requires the versions that those reads found.
 ///
 /// A [copy][VersionCopy] with the expected value stands in for its original. If it is gone or has
 /// another value, a second read asks the original, and only that can fail the expectation.
@@ -49,6 +48,7 @@ final class ExpectedRowChecks {
     private final Map<Expected, Proof> proofs = new LinkedHashMap<>();
     private List<Expected> pending = new ArrayList<>();
     private boolean commitsWithoutRead;
+    private long markBeforeTry;
 
     ExpectedRowChecks(
             Transaction transaction,
@@ -114,11 +114,17 @@ final class ExpectedRowChecks {
         transaction.readAhead(ScanConversions.related(keys, entry, rowPrefix));
     }
 
-    /// Verifies what is pending, for a transaction that holds nothing. If the key is free, the same
-    /// round trip locks it. A failure gives the lock back, since the statement may then wait for a
-    /// fence whose holder needs that row.
-    void verifyAndTryLock(String keyspace, Bytes key, LockMode mode) {
-        if (hasOneSnapshot || VersionCopy.isOriginal(key)) return;
+    /// Verifies what is pending. If the key is free, the same round trip locks it. A failure gives
+    /// the lock back, since the statement may then wait for a fence whose holder needs that row.
+    void verifyAndTryLock(String keyspace, Bytes key, LockMode mode, boolean holdsNothing) {
+        if (hasOneSnapshot || VersionCopy.isOriginal(key) || pending.isEmpty()) return;
+        // The read would not see the transaction's own writes, and an earlier release cannot give
+        // back a single lock.
+        if (!holdsNothing
+                && (shards.holdsOriginal()
+                        || !version.has(Feature.READ_EXTRAS)
+                        || !pending.stream().map(Expected::key).allMatch(VersionCopy::isOriginal)))
+            return;
         List<Expected> rest = takeUnverified();
         List<Expected> here = removeAllIn(keyspace, rest);
         verifyAll(rest);
@@ -131,13 +137,15 @@ final class ExpectedRowChecks {
                             Table table = tables.get(keyspace);
                             if (shards.areTogether(keyspace, key, keys))
                                 readAhead(keys, Bytes.EMPTY, Bytes.EMPTY);
+                            markBeforeTry = transaction.lockMark();
                             return transaction.getAndTryLockAsync(table, keys, key, mode);
                         });
         try {
             check(keyspace, here, keys, rows);
         } catch (KvException failure) {
             waiter.requireThread();
-            waiter.await(transaction.unlockAsync());
+            if (holdsNothing) waiter.await(transaction.unlockAsync());
+            else waiter.await(transaction.undoLocksSinceAsync(markBeforeTry));
             throw failure;
         }
     }

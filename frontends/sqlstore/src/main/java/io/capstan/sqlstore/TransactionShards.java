@@ -124,4 +124,8 @@ final class TransactionShards {
                         transaction, waiter, tables.get(keyspace), use.writtenOriginals);
         });
     }
+
+    boolean holdsOriginal() {
+        return holdsOriginal;
+    }
 }

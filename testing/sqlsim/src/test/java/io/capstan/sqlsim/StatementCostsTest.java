@@ -60,6 +60,38 @@ class StatementCostsTest extends SimulatedSqlCases {
                 .containsExactlyElementsOf(COSTS.lines().toList());
     }
 
+    @Test
+    void aSlowBlockSendsOneRequestForEachLock() {
+        SqlConnection session = connect(1);
+        run(
+                session,
+                "create table t (id int primary key, v int)",
+                "insert into t values (1), (2)",
+                "begin",
+                "update t set v = 1 where id = 1");
+        pass(1);
+        requests = 0;
+        run(session, "update t set v = 1 where id = 2");
+        assertThat(requests).isEqualTo(1);
+    }
+
+    @Test
+    void aFailedCheckOfTheCatalogKeepsTheEarlierLocks() {
+        SqlConnection session = connect(1);
+        SqlConnection other = connect(2);
+        run(
+                session,
+                "create table t (id int primary key, v int)",
+                "insert into t values (1), (2)",
+                "begin",
+                "update t set v = 1 where id = 1");
+        pass(1);
+        run(other, "create table unrelated ()");
+        run(session, "update t set v = 1 where id = 2");
+        assertThat(run(other, "select id from t for update skip locked")).isEmpty();
+        assertThat(run(session, "commit", "select sum(v) from t")).containsExactly(2L);
+    }
+
     /// That of the second run.
     private String cost(SqlConnection session, String script) {
         boolean onLoop = true;

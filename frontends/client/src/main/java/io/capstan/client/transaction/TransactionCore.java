@@ -264,8 +264,8 @@ public final class TransactionCore {
                 });
     }
 
-    /// [#get] for a transaction under READ COMMITTED that holds nothing yet. In the same round trip
-    /// it locks `toLock` if that is free, so that a later [#lock] needs no request.
+    /// [#get] for a transaction under READ COMMITTED that has not written `keys`. In the same round
+    /// trip it locks `toLock` if that is free, so that a later [#lock] needs no request.
     public Promise<Map<Bytes, Row>> getAndTryLock(
             TableEntry entry, Collection<Bytes> keys, Bytes toLock, LockMode mode) {
         return readStep(
@@ -273,6 +273,8 @@ public final class TransactionCore {
                 () -> {
                     requireWritable();
                     TableBuffer table = buffer.of(entry);
+                    if (table.knows(toLock))
+                        return reads.fetch(table, keys, Optional.empty()).map(LockedRows::rows);
                     if (reads.ahead.wanted.isPresent() && !reads.hasSnapshot())
                         return reads.tryLockFirst(table, toLock, mode)
                                 .then(unused -> reads.fetch(table, keys, Optional.empty()))

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// Decides which reads of a transaction verify the catalog's version and the versions of its
 /// tables.
 ///
-/// A lookup and the first lock verify them for free, but a later lock or a scan needs a round trip.
-/// So the first write of a block also verifies the tables that the session wrote last, and writes
-/// of those tables soon afterwards verify nothing. That is safe because the commit verifies every
+/// A read and the lock of one free row verify them for free, but other writes need a round trip. So
+/// the first write of a block also verifies the tables that the session wrote last, and writes of
+/// those tables soon afterwards verify nothing. That is safe because the commit verifies every
 /// written table; an earlier check only saves the transaction from failing there.
 ///
 /// Example: a session repeats `BEGIN; UPDATE a; UPDATE b; COMMIT` under READ COMMITTED.
