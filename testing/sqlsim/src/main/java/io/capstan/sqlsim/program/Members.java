@@ -32,8 +32,13 @@ public final class Members implements Program {
     private static final long SECOND_MEMBER = 1_000;
     private static final int STATEMENTS_PER_SESSION = 5;
 
-    /// Enough for a sequence to be logged ahead.
-    private static final int FIRST_KEYS = 130;
+    /// Enough for a sequence to be logged ahead. Until then a session generates more keys.
+private static final int FIRST_KEYS = 140;
+
+private static final int FIRST_KEYS_PER_SESSION = 25;
+
+/// With slow links, all first keys would take longer than creating the tables may.
+private static final int KEYS_WITH_SCHEMA = 40;
 
     private static final List<String> LOOKUPS =
             List.of(
@@ -59,7 +64,7 @@ public final class Members implements Program {
                                 "INSERT INTO members SELECT i, i, i % 1000, 0 FROM unnest(ARRAY[0, 1, 1000, 1001]) i",
                                 "CREATE TABLE claims (id bigint PRIMARY KEY, name bigint UNIQUE, value bigint)",
                                 "CREATE TABLE passes (id bigserial PRIMARY KEY, code uuid UNIQUE DEFAULT gen_random_uuid())"));
-        schema.addAll(Collections.nCopies(FIRST_KEYS, "SELECT nextval('passes_id_seq')"));
+        schema.addAll(Collections.nCopies(KEYS_WITH_SCHEMA, "SELECT nextval('passes_id_seq')"));
         return schema;
     }
 
@@ -122,6 +127,8 @@ public final class Members implements Program {
     }
 
     private void generateKeys(SqlAttempt attempt) {
+for (int i = 0; i < FIRST_KEYS_PER_SESSION && keys.last() < FIRST_KEYS; i++) generate(attempt, "SELECT nextval('passes_id_seq')");
+if (keys.last() < FIRST_KEYS) return;
 
         for (int i = 0; i < STATEMENTS_PER_SESSION; i++)
             generate(
