@@ -84,6 +84,9 @@ final class ScanCache {
         private final TreeMap<Bytes, CachedBlock> byEnd = new TreeMap<>();
         private final List<Reading> packing = new ArrayList<>();
 
+        /// No block has a key in this range. It spares the ascending rows of a load a search each.
+        private @Nullable KeyRange uncached;
+
         /// The store has this new version, which is the newest of its row.
         void written(Bytes storeKey, Bytes stored) {
             CachedBlock cached = changing(storeKey);
@@ -107,8 +110,11 @@ final class ScanCache {
 
         private @Nullable CachedBlock changing(Bytes storeKey) {
             for (int i = 0; i < packing.size(); i++) packing.get(i).written(storeKey);
+            if (byEnd.isEmpty() || (uncached != null && uncached.contains(storeKey))) return null;
             CachedBlock next = endingAfter(storeKey);
-            return next != null && next.block.contains(storeKey) ? next : null;
+            if (next != null && next.block.contains(storeKey)) return next;
+            uncached = new KeyRange(storeKey, next == null ? Bytes.EMPTY : next.block.from());
+            return null;
         }
 
         /// Any versions may have been added.
@@ -160,6 +166,7 @@ final class ScanCache {
                 joined = remove(before).followedBy(joined);
             if (next != null && gap == 0 && fitTogether(joined, next.block))
                 joined = joined.followedBy(remove(next));
+            uncached = null;
             byEnd.put(joined.until(), new CachedBlock(this, joined));
             used(joined);
             bytes += joined.sizeBytes();

@@ -33,12 +33,12 @@ public final class Members implements Program {
     private static final int STATEMENTS_PER_SESSION = 5;
 
     /// Enough for a sequence to be logged ahead. Until then a session generates more keys.
-private static final int FIRST_KEYS = 140;
+    private static final int FIRST_KEYS = 140;
 
-private static final int FIRST_KEYS_PER_SESSION = 25;
+    private static final int FIRST_KEYS_PER_SESSION = 25;
 
-/// With slow links, all first keys would take longer than creating the tables may.
-private static final int KEYS_WITH_SCHEMA = 40;
+    /// With slow links, all first keys would take longer than creating the tables may.
+    private static final int KEYS_WITH_SCHEMA = 40;
 
     private static final List<String> LOOKUPS =
             List.of(
@@ -127,8 +127,9 @@ private static final int KEYS_WITH_SCHEMA = 40;
     }
 
     private void generateKeys(SqlAttempt attempt) {
-for (int i = 0; i < FIRST_KEYS_PER_SESSION && keys.last() < FIRST_KEYS; i++) generate(attempt, "SELECT nextval('passes_id_seq')");
-if (keys.last() < FIRST_KEYS) return;
+        for (int i = 0; i < FIRST_KEYS_PER_SESSION && keys.last() < FIRST_KEYS; i++)
+            generate(attempt, "SELECT nextval('passes_id_seq')");
+        if (keys.last() < FIRST_KEYS) return;
 
         for (int i = 0; i < STATEMENTS_PER_SESSION; i++)
             generate(

@@ -2,9 +2,8 @@ package io.capstan.sql.table.statistics;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.store.KvPage;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.PriorityQueue;
 
 /// A uniform sample of a table's rows, and their exact number, from one pass.
 ///
@@ -22,8 +21,9 @@ final class RowSample {
         }
     }
 
-    private final PriorityQueue<Kept> kept =
-            new PriorityQueue<>(Comparator.comparingLong(Kept::hash).reversed());
+    /// In the order of their keys, in which most columns are quick to read and to sort.
+    private final List<Kept> kept = new ArrayList<>();
+
     private long smallestDroppedHash = Long.MAX_VALUE;
     private long keptBytes;
     private long tableRows;
@@ -35,10 +35,18 @@ final class RowSample {
         var copy = new Kept(hash, new KvPage.Entry(row.key().compact(), row.value().compact()));
         kept.add(copy);
         keptBytes += copy.bytes();
+        if (kept.size() > MAX_ROWS + MAX_ROWS / 2 || keptBytes > MAX_BYTES + MAX_BYTES / 2)
+            shrink();
+    }
+
+    /// Dropping many rows at once costs less than keeping them in a heap.
+    private void shrink() {
+        long[] hashes = kept.stream().mapToLong(Kept::hash).sorted().toArray();
         while (kept.size() > MAX_ROWS || keptBytes > MAX_BYTES) {
-            Kept dropped = kept.remove();
-            keptBytes -= dropped.bytes();
-            smallestDroppedHash = dropped.hash();
+            int rows = (int) Math.min(MAX_ROWS, kept.size() * MAX_BYTES / keptBytes);
+            smallestDroppedHash = hashes[rows];
+            kept.removeIf(row -> row.hash() >= smallestDroppedHash);
+            keptBytes = kept.stream().mapToLong(Kept::bytes).sum();
         }
     }
 
@@ -47,6 +55,7 @@ final class RowSample {
     }
 
     List<KvPage.Entry> rows() {
+        shrink();
         return kept.stream().map(Kept::row).toList();
     }
 
