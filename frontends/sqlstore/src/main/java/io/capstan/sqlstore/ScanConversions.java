@@ -2,9 +2,9 @@ package io.capstan.sqlstore;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.ReadExtra;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult.PartRead;
-import io.capstan.core.transaction.ReadExtra;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.store.KvPage;

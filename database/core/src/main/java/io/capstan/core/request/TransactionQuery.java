@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.HeldLocks;
 import io.capstan.core.transaction.LockRequest;
-import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.StagedRead;

@@ -9,7 +9,6 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitVote;
 import io.capstan.core.transaction.PageRead;
-import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.TransactionActivity;
 import java.util.List;
 import java.util.Optional;

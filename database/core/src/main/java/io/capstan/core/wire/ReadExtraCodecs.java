@@ -1,8 +1,8 @@
 package io.capstan.core.wire;
 
+import io.capstan.core.request.ReadExtra;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.transaction.ReadExtra;
 
 /// Encodes a [ReadExtra] and its answer.
 final class ReadExtraCodecs {

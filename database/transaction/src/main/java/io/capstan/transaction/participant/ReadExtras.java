@@ -1,10 +1,10 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.request.ReadExtra;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.transaction.ReadExtra;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.storage.shard.PreparedParts;

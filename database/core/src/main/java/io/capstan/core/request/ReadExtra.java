@@ -1,7 +1,6 @@
-package io.capstan.core.transaction;
+package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.request.Row;
 import java.util.List;
 
 /// What a read asks of its shard besides its rows.
