@@ -1,5 +1,7 @@
 # Judges the samples of soak.sh, with statistics.awk. The fault lasts from the kill until a minute after the restart.
 # A measure levels off if its mean in the last quarter of the run is at most a tenth above that in the third, on every node.
+# The log grows and shrinks in long waves, so it has a limit instead.
+BEGIN { max_log_mib = 1024 }
 $2 == "begin" { began = $1 }
 $2 == "event" && $3 == "kill" { killed = $1 }
 $2 == "restarted" { healed = $1 + 60 }
@@ -14,6 +16,7 @@ $2 == "rate" {
     rates[minute] += $4 / 6
     if (faulty) disturbed[minute]
 }
+began && $2 == "log" && $1 - began > seconds * 3 / 4 && $4 > log_mib { log_mib = $4 }
 began && $2 ~ /^(heap|files|space)$/ {
     quarter = 1 + int(4 * ($1 - began) / seconds)
     sum[$2, $3, quarter] += $4
@@ -44,7 +47,9 @@ END {
     printf "| failed requests without a fault | %d |\n| leaders lost without a fault | %d |\n", failures, failovers
     level("heap", "MiB of heap")
     level("files", "open files")
-    level("space", "MiB on disk")
+    level("space", "MiB on disk without the log")
+    printf "| MiB of the largest log in the last quarter | %d |\n", log_mib
+    if (log_mib > max_log_mib) problems = problems "a log is too large\n"
     if (failovers) problems = problems "leaders were lost without a fault\n"
     printf "%s", problems
     exit problems != ""

@@ -46,16 +46,18 @@ sample() { # NODE
     local files=("/proc/${pid[$1]}/fd"/*)
     {
         echo "files n$1 ${#files[@]}"
-        du -sm "$work/n$1" 2>/dev/null | awk -v node="n$1" '{ print "space", node, $1 }'
+        du -sm "$work/n$1/log" "$work/n$1" 2>/dev/null | awk -v node="n$1" '{ print NR == 1 ? "log" : "space", node, $1 }'
         awk -v node="n$1" '/^VmRSS/ { print "resident", node, $2 / 1024 }' "/proc/${pid[$1]}/status"
         curl -s -m 5 "http://127.0.0.1:$(admin_port "${native[$1]}")/metrics" | awk -v node="n$1" '
-            /^jvm_memory_used_bytes.*(Old|Tenured) Gen/ { print "heap", node, $NF / 1048576 }
-            /^capstan_replication_failovers_total/ { print "failovers", node, $NF }'
+            /^jvm_memory_used_bytes.*(Old|Tenured) Gen/ { old = $NF }
+            /^capstan_storage_row_cache_bytes/ { cached = $NF }
+            /^capstan_replication_failovers_total/ { print "failovers", node, $NF }
+            END { if (old > cached) print "heap", node, (old - cached) / 1048576 }'
     } | sed "s/^/$EPOCHSECONDS /" >>"$samples"
 }
 
 # Samples these nodes until so many seconds of the run are over. Without a concurrent collection now and then, the old
-# generation would show garbage as growth.
+# generation would show garbage as growth. So would the row cache, which fills slowly up to its limit.
 run_until() { # SECONDS NODE...
     local n
     while ((EPOCHSECONDS - began < $1)); do
@@ -70,7 +72,7 @@ run_until() { # SECONDS NODE...
 }
 
 cache=$((rows * 12 / 1048576 + 1))MiB
-node_options="${CAPSTAN_JAVA_OPTS:-} -Xms2g -Xmx2g -XX:+ExplicitGCInvokesConcurrent"
+node_options="${CAPSTAN_JAVA_OPTS:-} -Xms2g -Xmx2g -XX:+ExplicitGCInvokesConcurrent -XX:G1HeapWastePercent=0"
 CAPSTAN_JAVA_OPTS=$node_options begin_cluster --set "storage.row_cache=$cache" --set "storage.block_cache=$cache" \
     --set etcd.auto_compaction_revisions=10000
 machine
