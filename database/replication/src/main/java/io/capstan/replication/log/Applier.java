@@ -72,17 +72,18 @@ public final class Applier {
 
     /// Submits the entries that are committed and durable.
     public void submit() {
-        if (fetching != 0) return;
+        if (fetching == 0) submitFromMemory();
+        // The entries that wait can be read back, so they need not fill the heap meanwhile.
+        if (state.submitted < Math.min(state.commit, state.log.durable()))
+            state.log.evict(state.commit);
+    }
+
+    private void submitFromMemory() {
         long until = Math.min(state.commit, state.log.durable());
         until = Math.min(until, state.applied + MAX_AHEAD);
         while (!ahead.isEmpty() && ahead.element().index <= state.applied)
             aheadBytes -= ahead.remove().bytes;
-        while (state.submitted < until) {
-            if (aheadBytes >= MAX_AHEAD_BYTES) {
-                // The entries that wait can be read back, so they need not fill the heap meanwhile.
-                state.log.evict(state.commit);
-                return;
-            }
+        while (state.submitted < until && aheadBytes < MAX_AHEAD_BYTES) {
             Entry entry = state.log.entry(state.submitted + 1);
             if (entry == null) {
                 fetch(until);
