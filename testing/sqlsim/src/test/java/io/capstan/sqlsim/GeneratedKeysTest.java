@@ -44,9 +44,8 @@ class GeneratedKeysTest extends SimulatedSqlCases {
 
     @Test
     void anAlteredSequenceGoesOnFromItsLastValue() {
-        assertThat(run(one, "alter sequence t_id_seq increment 2 maxvalue 140", INSERT))
-                .containsExactly(137L);
-        assertThat(run(one, INSERT)).containsExactly(139L);
+        assertThat(run(one, "alter sequence t_id_seq increment 2", INSERT)).containsExactly(137L);
+        assertThat(run(one, "alter sequence t_id_seq maxvalue 140", INSERT)).containsExactly(139L);
         assertThatThrownBy(() -> run(one, INSERT)).hasMessageContaining("reached maximum value");
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Operation;
+import io.capstan.core.request.ReadExtra;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
@@ -30,10 +31,14 @@ class StatementCostsTest extends SimulatedSqlCases {
 
     private int requests;
     private int entries;
+    private int tickets;
 
     @Override
     void sentBySql(Operation operation) {
         if (operation instanceof CommitRequest) entries++;
+        if (operation instanceof TransactionQuery.Read read
+                && read.extra().orElse(null) instanceof ReadExtra.TakeTickets(int count))
+            tickets += count;
         if (operation instanceof CommitRequest
                 || operation instanceof TransactionQuery.FindFreshTime
                 || (operation instanceof TransactionQuery.Read && !locksTable(operation)))
@@ -90,6 +95,19 @@ class StatementCostsTest extends SimulatedSqlCases {
         run(session, "update t set v = 1 where id = 2");
         assertThat(run(other, "select id from t for update skip locked")).isEmpty();
         assertThat(run(session, "commit", "select sum(v) from t")).containsExactly(2L);
+    }
+
+    @Test
+    void aShortSequenceTakesNoTickets() {
+        SqlConnection session = connect(1);
+        run(
+                session,
+                "create sequence few maxvalue 100",
+                "create sequence many",
+                "select nextval('few')");
+        assertThat(tickets).isZero();
+        run(session, "select nextval('many')");
+        assertThat(tickets).isPositive();
     }
 
     /// That of the second run.

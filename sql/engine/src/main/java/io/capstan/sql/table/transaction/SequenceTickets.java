@@ -39,6 +39,10 @@ final class SequenceTickets {
     /// After so many tickets that a later one has overtaken, the session does without.
     private static final int MAX_TRIES = 3;
 
+    /// A sequence with fewer values uses no tickets. Its users expect to reach its end, where a new
+    /// range replaces one whose tickets are still on their way, and their values are skipped.
+    private static final long MIN_VALUES = 1 << 20;
+
     private record Uncovered(SequenceDefinition sequence, KvTickets ticket) {}
 
     private final Database database;
@@ -57,6 +61,7 @@ final class SequenceTickets {
     /// Empty if the caller must advance the counter itself. On the event loop the request goes
     /// through `open`.
     OptionalLong next(SequenceDefinition sequence, @Nullable KvTransaction open) {
+        if (isShort(sequence.options())) return OptionalLong.empty();
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             KvTickets ticket = takeOne(sequence, open).orElse(null);
             if (ticket == null) break;
@@ -76,6 +81,11 @@ final class SequenceTickets {
                 return OptionalLong.of(range.valueOf(ticket.first()));
         }
         return OptionalLong.empty();
+    }
+
+    private static boolean isShort(SequenceDefinition.Options options) {
+        long first = options.increment() > 0 ? options.min() : options.max();
+        return SequenceCounter.valuesAfter(first, options, MIN_VALUES) < MIN_VALUES;
     }
 
     private Optional<KvTickets> takeOne(SequenceDefinition sequence, @Nullable KvTransaction open) {
