@@ -1,6 +1,7 @@
 package io.capstan.node.statistics;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.id.ShardId;
 import io.capstan.storage.shard.ShardStore;
 import java.util.Optional;
 
@@ -24,13 +25,21 @@ final class SizeEstimate {
 
     long bytes(ShardStore store, long nowNanos) {
         lookedAtNanos = nowNanos;
-        if (store.writtenIndex() != atIndex || nowNanos - atNanos >= MAX_AGE_NANOS) {
+        if (store.writtenIndex() != atIndex || isOutdated(store.shard(), atNanos, nowNanos)) {
             bytes = store.estimatedBytes();
             outcomeBytes = store.transactions().outcomes().estimatedBytes(store.appliedStamp());
             atIndex = store.writtenIndex();
             atNanos = nowNanos;
         }
         return bytes;
+    }
+
+    /// Each shard has its own second of the minute. The store counts the rows of small shards, so
+    /// measuring hundreds in one turn would hold up the loop.
+    static boolean isOutdated(ShardId shard, long measuredNanos, long nowNanos) {
+        long offset = Math.floorMod(shard.value(), 60) * (MAX_AGE_NANOS / 60);
+        return Math.floorDiv(measuredNanos + offset, MAX_AGE_NANOS)
+                != Math.floorDiv(nowNanos + offset, MAX_AGE_NANOS);
     }
 
     /// What a move of the replica carries.
