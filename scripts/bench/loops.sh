@@ -48,10 +48,10 @@ begin_case() { # NODES LOOPS
     founders=$1 CAPSTAN_JAVA_OPTS="${CAPSTAN_JAVA_OPTS:--Xms1g -Xmx1g} -Dcapstan.test.loopPercent=${option[percent]}
         -Dcapstan.test.slowWhileExists=$work/slow" begin_cluster --loops "$2"
     # Admission would take slow loops for an overload.
-    on 1 cluster set splitting=off overload=off balance.delay=3s >/dev/null
+    on 1 cluster set splitting=off overload=off balance.delay=3s --deadline 60 >/dev/null
     on 1 table create many --shards "${option[shards]}" --replicas $(($1 < 3 ? 1 : 3)) --deadline 60 >/dev/null
     [ "$1" = 1 ] || await_balance
-    on 1 cluster set balancing=off >/dev/null
+    on 1 cluster set balancing=off --deadline 60 >/dev/null
 }
 
 # One client warms the nodes up, and goes on when their loops become slow.
