@@ -57,16 +57,27 @@ public record LostHistory(Catalog catalog) {
     /// The entries that the recovery itself has added have early times too, but a new
     /// [BoundsVersion].
     private boolean isLost(TableId table, ShardId shard, ReadPosition seen) {
-        return catalog.row(key(shard))
-                        .filter(row ->
-                                isOrHasReplaced(table, new TableId(row.longAt(0)))
-                                        && seen.time().value() > row.longAt(Long.BYTES))
-                        .isPresent()
+        Optional<Bytes> own = catalog.row(key(shard));
+        if (own.isEmpty()) return mayBeOfLostSplit(table, shard, seen);
+        return endsBefore(own.get(), table, seen)
                 && catalog.shard(shard)
                         .filter(now ->
                                 !catalog.has(now, Trait.LOSSY_FAILOVER)
                                         && BoundsVersion.of(seen) >= BoundsVersion.of(now))
                         .isEmpty();
+    }
+
+    /// A shard from a split that no survivor has heard of has no row, and its table is unknown.
+    private boolean mayBeOfLostSplit(TableId table, ShardId shard, ReadPosition seen) {
+        return BoundsVersion.of(seen) > 0
+                && catalog.shard(catalog.successor(shard)).isEmpty()
+                && catalog.rows().subMap(PREFIX, PREFIX.prefixEnd()).values().stream()
+                        .anyMatch(row -> endsBefore(row, table, seen));
+    }
+
+    private boolean endsBefore(Bytes row, TableId table, ReadPosition seen) {
+        return isOrHasReplaced(table, new TableId(row.longAt(0)))
+                && seen.time().value() > row.longAt(Long.BYTES);
     }
 
     private boolean isOrHasReplaced(TableId table, TableId recovered) {
