@@ -46,6 +46,7 @@ class SessionTest {
 
     @Test
     void aLocalCommitProtocolHoldsForOneTransaction() {
+        db.execute("set capstan.commit = '2pc'");
         db.execute("begin;" + INCREMENT + "; set local capstan.commit = '3PC'; commit");
         assertThat(db.store().lastCommitProtocol).isEqualTo(CommitProtocol.THREE_PHASE);
         db.execute(INCREMENT);
