@@ -1,7 +1,8 @@
 # Judges the samples of soak.sh, with statistics.awk. The fault lasts from the kill until a minute after the restart.
-# A measure levels off if its mean in the last quarter of the run is at most a tenth above that in the third, on every node.
-# The log grows and shrinks in long waves, so it has a limit instead.
-BEGIN { max_log_mib = 1024 }
+# A measure levels off if it is at most a tenth higher in the last quarter of the run than in the third, on every node. That
+# compares the means, but the heap's lowest values, which have no garbage. The log grows and shrinks in long waves, so the
+# peaks of both halves are compared, once it has its usual eight segments.
+BEGIN { usual_log_mib = 512 }
 $2 == "begin" { began = $1 }
 $2 == "event" && $3 == "kill" { killed = $1 }
 $2 == "restarted" { healed = $1 + 60 }
@@ -16,18 +17,23 @@ $2 == "rate" {
     rates[minute] += $4 / 6
     if (faulty) disturbed[minute]
 }
-began && $2 == "log" && $1 - began > seconds * 3 / 4 && $4 > log_mib { log_mib = $4 }
+began && $2 == "log" {
+    half = $1 - began < seconds / 2 ? 1 : 2
+    if ($4 > peak[half]) peak[half] = $4
+}
 began && $2 ~ /^(heap|files|space)$/ {
     quarter = 1 + int(4 * ($1 - began) / seconds)
     sum[$2, $3, quarter] += $4
-    count[$2, $3, quarter]++
+    if (!count[$2, $3, quarter]++ || $4 < lowest[$2, $3, quarter]) lowest[$2, $3, quarter] = $4
 }
 
-function mean(measure, node, quarter) { return sum[measure, node, quarter] / count[measure, node, quarter] }
+function value(measure, node, quarter) {
+    return measure == "heap" ? lowest[measure, node, quarter] : sum[measure, node, quarter] / count[measure, node, quarter]
+}
 function level(measure, title,    n, before, after, row) {
     for (n = 1; n <= 3; n++) {
-        before = mean(measure, "n" n, 3)
-        after = mean(measure, "n" n, 4)
+        before = value(measure, "n" n, 3)
+        after = value(measure, "n" n, 4)
         row = row sprintf("%s%d to %d", n > 1 ? "; " : "", before, after)
         if (after > 1.1 * before) problems = problems "n" n " still grows: " title "\n"
     }
@@ -48,8 +54,8 @@ END {
     level("heap", "MiB of heap")
     level("files", "open files")
     level("space", "MiB on disk without the log")
-    printf "| MiB of the largest log in the last quarter | %d |\n", log_mib
-    if (log_mib > max_log_mib) problems = problems "a log is too large\n"
+    printf "| MiB of the largest log, from the first half to the second | %d to %d |\n", peak[1], peak[2]
+    if (peak[2] > 1.1 * peak[1] && peak[2] > 1.1 * usual_log_mib) problems = problems "a log still grows\n"
     if (failovers) problems = problems "leaders were lost without a fault\n"
     printf "%s", problems
     exit problems != ""
