@@ -2,17 +2,19 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.store.KvTransaction;
-import java.util.ArrayList;
+import io.capstan.sql.store.Suspension;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The row locks that an [optimistic][SqlTransaction#beOptimistic] statement has left to its
 /// commit.
 final class SkippedLocks {
-    private record Absent(String keyspace, List<Bytes> keys) {}
+    private record Absent(String keyspace, Bytes key) {}
 
-    private final List<Absent> assumedAbsent = new ArrayList<>(0);
+    private final Set<Absent> assumedAbsent = new LinkedHashSet<>();
     private boolean onlyInserts;
     private boolean optimistic;
     private boolean hasSkippedLock;
@@ -59,15 +61,17 @@ final class SkippedLocks {
         return optimistic && onlyInserts;
     }
 
+    /// A key that comes twice may have been written meanwhile, which no commit would notice.
     List<@Nullable Bytes> assumeAbsent(String keyspace, List<Bytes> keys) {
         hasSkippedLock = true;
-        assumedAbsent.add(new Absent(keyspace, keys));
+        for (Bytes key : keys)
+            if (!assumedAbsent.add(new Absent(keyspace, key))) throw Suspension.NEEDS_THREAD;
         return Collections.<@Nullable Bytes>nCopies(keys.size(), null);
     }
 
     void requireAtCommit(KvTransaction store) {
         for (Absent absent : assumedAbsent)
-            for (Bytes key : absent.keys()) store.requireAbsent(absent.keyspace(), key);
+            store.requireAbsent(absent.keyspace(), absent.key());
         assumedAbsent.clear();
     }
 
