@@ -414,7 +414,9 @@ public final class SessionAccess {
         return audited(new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, message));
     }
 
+    /// A thread would meet the event loop's refusal again, so only a thread records it.
     public SqlException audited(SqlException refusal) {
+        database().waitLimit().requireThread();
         roles.policy().ifPresent(policy -> policy.auditRefusal(refusal.getMessage()));
         return refusal;
     }

@@ -124,9 +124,13 @@ final class SecureCluster implements AutoCloseable {
         }
     }
 
+    Path auditLog() {
+        return folder.resolve("n1/audit.log");
+    }
+
     void awaitAudit(String text) {
         eventually(() ->
-                assertThat(folder.resolve("n1/audit.log"))
+                assertThat(auditLog())
                         .exists()
                         .content()
                         .contains(text)

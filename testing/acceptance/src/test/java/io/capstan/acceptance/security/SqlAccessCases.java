@@ -159,6 +159,20 @@ abstract class SqlAccessCases {
         }
     }
 
+    /// It may be missing, because the log takes only so many refusals in a second.
+    @Test
+    void aRefusedQueryIsAuditedAtMostOnce() throws SQLException {
+        String query = "select id from watched where id = 1";
+        run(admin, "create table watched (id int primary key)");
+        run(admin, "select count(*) from watched");
+        assertThatThrownBy(() -> run(app, query)).hasMessageContaining("permission denied");
+        run(admin, "drop table watched");
+        cluster.awaitAudit("DROP TABLE capstan/public/watched");
+        assertThat(cluster.auditLog())
+                .content()
+                .doesNotContainPattern("(request_refused.*watched(?s:.*)){2}");
+    }
+
     @Test
     void whatIsGrantedWorks() throws SQLException {
         run(
