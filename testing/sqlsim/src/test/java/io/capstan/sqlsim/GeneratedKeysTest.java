@@ -43,6 +43,23 @@ class GeneratedKeysTest extends SimulatedSqlCases {
     }
 
     @Test
+    void anInsertThatWaitsForItsTableFollowsTheHoldersSetval() {
+        assertThat(answerAfterSetval(INSERT, 135)).isEqualTo("[[136]]");
+        assertThat(run(one, INSERT)).containsExactly(137L);
+        assertThat(answerAfterSetval("insert into t (name) values ('a'), ('b') returning id", 500))
+                .isEqualTo("[[501], [502]]");
+    }
+
+    private String answerAfterSetval(String insert, int value) {
+        run(one, "begin", "lock t in exclusive mode");
+        var waiting = new SentStatement(other, insert);
+        pass(1);
+        run(one, "select setval('t_id_seq', " + value + ")", "commit");
+        world.runUntil(waiting::isAnswered, 10 * SECOND_NANOS);
+        return waiting.answer();
+    }
+
+    @Test
     void anAlteredSequenceGoesOnFromItsLastValue() {
         assertThat(run(one, "alter sequence t_id_seq increment 2", INSERT)).containsExactly(137L);
         assertThat(run(one, "alter sequence t_id_seq maxvalue 140", INSERT)).containsExactly(139L);

@@ -19,7 +19,8 @@ class InsertsWithoutReadsTest extends SimulatedSqlCases {
                 create function note() returns trigger language plpgsql as $$ begin
                     insert into log values (case tg_when when 'BEFORE' then new.id else new.n end);
                     return new;
-                end $$""",
+                end $$\
+                """,
                 "create trigger early before insert on t for each row execute function note()",
                 "create trigger late after insert on t for each row execute function note()");
         // Only a trigger that has run before stays on the event loop.

@@ -26,7 +26,7 @@ final class DrawnValues {
         this.limit = limit;
     }
 
-    void beginStatement() {
+    void forget() {
         drawn.clear();
         position = 0;
     }

@@ -77,7 +77,7 @@ final class StatementRunner {
         state.cursors().detachRunning(context.memoryLimitBytes());
         boolean first = state.started() == null;
         context.routineNotices().beginStatement();
-        context.drawn().beginStatement();
+        context.drawn().forget();
         DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
         long cursors = state.cursors().savepoint();
         state.advisoryLocks().beginStatement();
@@ -176,6 +176,7 @@ final class StatementRunner {
                 else throw failure;
                 if (state.started() == null && !state.tableLocks().prepareRepetition(failure))
                     throw failure;
+                if (!context.sequences().prepareRepetition()) context.drawn().forget();
             }
             if (attempt >= ATTEMPTS_WITHOUT_PAUSE)
                 context.deadline()

@@ -130,11 +130,7 @@ final class SecureCluster implements AutoCloseable {
 
     void awaitAudit(String text) {
         eventually(() ->
-                assertThat(auditLog())
-                        .exists()
-                        .content()
-                        .contains(text)
-                        .doesNotContain(PASSWORD));
+                assertThat(auditLog()).exists().content().contains(text).doesNotContain(PASSWORD));
     }
 
     Address address() {

@@ -168,6 +168,17 @@ public final class Sequences {
     /// Returns what the statement reserved beyond the `CACHE` of each sequence.
     public void endStatement() {
         tickets.endStatement();
+        returnBlocks();
+    }
+
+    /// For a statement that starts again, perhaps after a wait for a table whose holder has called
+    /// `setval`. Returns whether it can keep the values that it has drawn on the event loop.
+    public boolean prepareRepetition() {
+        returnBlocks();
+        return tickets.confirmValues();
+    }
+
+    private void returnBlocks() {
         blockSizeInStatement.forEach((oid, size) -> {
             Block unused = reserved.get(oid);
             if (unused == null

@@ -70,8 +70,7 @@ final class SkippedLocks {
     }
 
     void requireAtCommit(KvTransaction store) {
-        for (Absent absent : assumedAbsent)
-            store.requireAbsent(absent.keyspace(), absent.key());
+        for (Absent absent : assumedAbsent) store.requireAbsent(absent.keyspace(), absent.key());
         assumedAbsent.clear();
     }
 
