@@ -16,6 +16,11 @@ jvm_common=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=a
 # Netty would record a stack trace for every 128th buffer, and TLS uses several buffers for each frame.
 jvm_common+=(-Dio.netty.leakDetection.level=disabled)
 
+# With its default limits for inlining, the optimizing compiler takes a quarter of two cores for the first minute of
+# load, and again whenever the kind of load changes.
+small_compilations=(-XX:FreqInlineSize=50 -XX:InlineSmallCode=600)
+
+startup_load=30      # seconds of load, from which the cache for nodes gets the profiles of hot methods (JEP 515)
 startup_patience=300 # seconds; more than a slow machine takes
 
 # Without these the cache also holds machine code for the CPU that it was made on, and before JDK 25.0.5
@@ -70,7 +75,7 @@ make_startup_caches() {
     [ ! -e "$key-long.aot" ] || [ ! -e "$key-short.aot" ] || return 0
     exec >"$folder/startup.log" 2>&1
     make_cache short "$@" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -- --help &&
-        make_cache long "$@" -Xmx512m -- rehearse ||
+        make_cache long "$@" -Xmx1g "${small_compilations[@]}" -- rehearse --seconds "$startup_load" ||
         : >"$key.failed"
     rm -rf "$folder/startup.tmp" "$folder/startup.lock.d"
 }

@@ -12,6 +12,8 @@
 
 . "$(dirname "${BASH_SOURCE[0]}")/../live/cluster.sh"
 trap 'end_nodes; [ -n "${KEEP:-}" ] || rm -rf "$work"' EXIT
+# As installing a package does. Otherwise the start-up cache would be made beside the measurement.
+CAPSTAN_STARTUP_CACHE=${CAPSTAN_STARTUP_CACHE:-now} "$capstan" --version >/dev/null
 links=$work/links
 : >"$links"
 

@@ -79,7 +79,7 @@ machine
 load accounts "$rows"
 load obsolete "$((rows / 10))"
 
-"$JDK25/bin/java" -Xmx256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
+nice "$JDK25/bin/java" -Xmx256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
     -cp "$(cat "$root/.capstan/$(cat "$root/.capstan/current")/classpath")" io.capstan.verify.live.soak.SoakLoad \
     "$seconds" "$rows" "$pause" "$servers" "$(addresses sql)" "$(addresses cql)" "$(addresses dynamodb)" "$(addresses etcd)" \
     >>"$samples" 2>"$work/clients.log" &

@@ -45,7 +45,7 @@ balancer_model() {
 # These tests start dozens of nodes. Through the environment, each gets the start-up cache that `capstan start` uses.
 process_tests() {
     local jvm=()
-    CAPSTAN_STARTUP_CACHE=now use_startup_cache long "$build" "$jars"
+    startup_load=2 CAPSTAN_STARTUP_CACHE=now use_startup_cache long "$build" "$jars"
     JDK_JAVA_OPTIONS="${JDK_JAVA_OPTIONS:-} $trusted_classes $(for option in ${jvm[@]+"${jvm[@]}"}; do printf '"%s" ' "$option"; done)" \
         jit="$jit -Dcapstan.ports=$process_ports" run_tests process "$process_packages" "$jars"
 }
