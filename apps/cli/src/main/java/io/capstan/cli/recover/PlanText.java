@@ -44,7 +44,7 @@ record PlanText(PlanSummary plan) {
                             + plan.committed()
                             + " are known to be committed, and are finished; "
                             + plan.undecided()
-                            + " are rolled back unless their deciding shard has the commit.");
+                            + " are rolled back unless their deciding shard has the commit, or all their shards have voted for them.");
         if (plan.tables().stream()
                 .anyMatch(each ->
                         !each.leaderless() && (each.behind() > 0 || !each.empty().isEmpty())))

@@ -94,8 +94,8 @@ final class VotingProtocol implements AtomicCommit {
         ballots.terminate();
     }
 
-    /// The voters are of one table, so one of them is gone only with all others, or after `capstan
-    /// recover` has given it up. That has finished the commits which a survivor knew of.
+    /// The voters are of one table, so one of them is gone only with all others. A shard that
+    /// `capstan recover` has given up counts as merged, and its successor answers.
     private void inquire(Voters voters, Termination termination) {
         if (voters.remaining(directory).size() < voters.shards().size())
             termination.ended(new Ballots.End.Aborted());
