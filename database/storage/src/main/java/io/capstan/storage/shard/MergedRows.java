@@ -149,6 +149,7 @@ final class MergedRows {
                 && pieces.add(routingKey, stored.get(), row)) {
             changedBytes += stored.get().length() + row.weight();
             toClean.add(routingKey);
+            deletedRanges.rowWritten(routingKey);
             return;
         }
         Optional<VersionedRow> known =

@@ -2,6 +2,7 @@ package io.capstan.storage.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.kernel.log.FetchRequest;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.random.Randomness;
@@ -39,6 +40,10 @@ class RowPiecesTest {
     }
 
     private VersionedRow apply(Cell cell) {
+        return apply(KEY, cell);
+    }
+
+    private VersionedRow apply(Bytes key, Cell cell) {
         long index = shard.appliedIndex() + 1;
         var time = new HybridTime(index);
         var dot = new Dot(WRITER, index);
@@ -52,7 +57,7 @@ class RowPiecesTest {
                         VectorClock.EMPTY,
                         Optional.empty(),
                         HybridTime.ZERO);
-        var row = new VersionedRow(KEY, CellRows.withCells(header, Cells.of(cell)));
+        var row = new VersionedRow(key, CellRows.withCells(header, Cells.of(cell)));
         shard.apply(index, 1, time, new Command.Merge(tag, List.of(dot), List.of(row)));
         return row;
     }
@@ -65,6 +70,22 @@ class RowPiecesTest {
         return store.rows.keySet().stream()
                 .filter(key -> key.at(StoreKeys.SPACE) == StoreKeys.PIECES)
                 .count();
+    }
+
+    @Test
+    void aScanFindsARowThatAPieceHasRevivedAmongDeletedOnes() {
+        for (int i = 1; i <= 200; i++) {
+            apply(CellKeys.head(0, Bytes.ofLong(i)), Cell.rowDeletion(i));
+            apply(Cell.tombstone(1, Bytes.ofLong(i), i));
+        }
+        ShardFixtures.write(store, shard);
+        var all = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 999, Bytes.EMPTY);
+        var live = new FetchRequest.LiveRows(all, 0, new HybridTime(999), List.of());
+        assertThat(shard.rows().liveRows(live).rows()).isEmpty();
+        apply(member(500));
+        ShardFixtures.write(store, shard);
+        assertThat(storedPieces()).isPositive();
+        assertThat(shard.rows().liveRows(live).rows()).hasSize(1);
     }
 
     @Test
