@@ -20,6 +20,9 @@ public final class MemoryShards implements KvShards {
     /// The keyspaces whose directories have entries.
     public final Set<String> placedPartitions = new TreeSet<>();
 
+    /// The ranges that it was asked to clear. It clears none.
+    public final List<KeyRange> askedToClear = new ArrayList<>();
+
     final Map<String, Placement> placements = new TreeMap<>();
     private final MemoryKvDatabase database;
     private final Map<String, NavigableSet<Bytes>> starts = new TreeMap<>();
@@ -30,6 +33,11 @@ public final class MemoryShards implements KvShards {
 
     private NavigableSet<Bytes> startsOf(String keyspace) {
         return starts.computeIfAbsent(keyspace, _ -> new TreeSet<>(List.of(Bytes.EMPTY)));
+    }
+
+    @Override
+    public void clear(String keyspace, KeyRange keys, Guard guard) {
+        askedToClear.add(keys);
     }
 
     @Override

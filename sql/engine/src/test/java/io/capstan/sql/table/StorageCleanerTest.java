@@ -3,6 +3,7 @@ package io.capstan.sql.table;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import io.capstan.core.Bytes;
 import io.capstan.sql.layout.CatalogRestore;
 import io.capstan.sql.layout.StorageKeys;
@@ -38,6 +39,16 @@ class StorageCleanerTest {
         restoreAfter(commitsBeforeRestore, saved);
         db.execute("vacuum");
         assertThat(db.connect().rows("select a from t where b = 2")).containsExactly("1");
+    }
+
+    /// A page of wide rows is full long before it has many.
+    @ParameterizedTest
+    @CsvSource({"10, 0", "4000, 1"})
+    void fewRowsAreClearedAsARangeOnlyIfTheyAreWide(int width, int ranges) {
+        db.execute("create table t as select repeat('x', " + width + ") from generate_series(1, 200)");
+        db.execute("drop table t");
+        db.execute("vacuum");
+        assertThat(store.shards().askedToClear).hasSize(ranges);
     }
 
     @Test

@@ -47,6 +47,9 @@ public final class StorageCleaner {
     /// Fewer rows are deleted one by one: clearing a range empties its shard's caches.
     public static final int MIN_ROWS_TO_CLEAR = 1_000;
 
+    /// Half of a full page, which has fewer rows if they are wide.
+    private static final int MIN_BYTES_TO_CLEAR = 512 << 10;
+
     private final Database database;
     private final int minRowsToClear;
 
@@ -240,7 +243,8 @@ public final class StorageCleaner {
     private boolean clears(Claim claim, List<KvPage.Entry> page) {
         KvDatabase store = database.store();
         String keyspace = claim.keyspace();
-        if (page.size() < minRowsToClear
+        int bytes = page.stream().mapToInt(row -> row.key().length() + row.value().length()).sum();
+        if ((page.size() < minRowsToClear && bytes < MIN_BYTES_TO_CLEAR)
                 || KeyspaceNames.isDirectory(keyspace)
                 || store.policy(keyspace).partitioning() != Partitioning.RANGE) return false;
         store.shards()
