@@ -154,6 +154,11 @@ public sealed interface TransactionCommand extends Command {
             this(tag, attempt, rows, participants, after, batch, Optional.empty(), false);
         }
 
+        public Commit withoutClearing() {
+            return new Commit(
+                    tag, attempt, rows, participants, after, batch, Optional.empty(), briefOutcome);
+        }
+
         @Override
         public String toString() {
             return String.format(

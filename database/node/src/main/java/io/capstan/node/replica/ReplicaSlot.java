@@ -114,7 +114,9 @@ public final class ReplicaSlot<M extends Message> {
     private final List<ActorOutbox.AnswerQuery> queries = new ArrayList<>();
     private final List<PendingRowRead> rowReads = new ArrayList<>();
     private boolean replacingState;
-    private boolean changed;
+
+    /// A state that is opened or installed may have garbage, and never get another entry.
+    private boolean changed = true;
 
     /// Of all rows that it has read for requests and for its protocol.
     private long readBytes;
@@ -285,7 +287,7 @@ public final class ReplicaSlot<M extends Message> {
         return stableMutations;
     }
 
-    /// Whether entries were applied since the last call.
+    /// Whether the state has changed since the last call.
     public boolean takeChangedFlag() {
         boolean was = changed;
         changed = false;
@@ -404,6 +406,7 @@ public final class ReplicaSlot<M extends Message> {
         versionsRemovedUntil(installed.appliedStamp());
         replacingState = false;
         steps.removeIf(step -> step.index() <= installed.appliedIndex());
+        changed = true;
         actor.offer(
                 new ActorInput.EntriesApplied<>(new Position.LogIndex(installed.appliedIndex())));
     }

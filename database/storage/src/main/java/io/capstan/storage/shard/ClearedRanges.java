@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 /// 2. Readers see a range for as long as the store has a version that it hides.
 /// 3. A range that is not rewritten has no version after its time.
 final class ClearedRanges {
+    /// Each read and write goes through all ranges, and each chunk of a snapshot carries them.
+    static final int MAX_RANGES = 256;
+
     private final RecordSection records;
     private final Bytes section;
     private final VersionSpan span;

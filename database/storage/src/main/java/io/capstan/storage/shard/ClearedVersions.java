@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// It shows deletions at 5 and 12.
 ///
 /// @param jumps whether forward scans leave out the ranges that are not rewritten; only for readers
-///   of the newest rows
+///   of the rows at a time when all are cleared
 record ClearedVersions(KvStore.View stored, List<Span> spans, boolean jumps)
         implements KvStore.View {
     /// A range with its bounds in the store.

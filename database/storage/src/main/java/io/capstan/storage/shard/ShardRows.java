@@ -145,6 +145,11 @@ public final class ShardRows {
         changedUnseen(time);
     }
 
+    /// Replicas differ in this, so only a leader may ask, before it appends a commit.
+    public boolean hasRoomForClearedRange() {
+        return cleared.all().count() < ClearedRanges.MAX_RANGES;
+    }
+
     ClearedRanges cleared() {
         return cleared;
     }
@@ -233,7 +238,9 @@ public final class ShardRows {
     /// The rows as of a time. Everything applied must already be in the store.
     RowView at(HybridTime asOf) {
         Invariant.check(changes.isEmpty(), "%s is read at %s within a batch", layout.shard(), asOf);
-        return mergesConcurrentWrites ? mergedAt(asOf) : changes.viewOver(latest(), asOf);
+        if (mergesConcurrentWrites) return mergedAt(asOf);
+        boolean jumps = cleared.all().noneMatch(range -> range.time().isAfter(asOf));
+        return changes.viewOver(versionsIn(store.latest(), jumps), asOf);
     }
 
     /// Like [#at], for transactions; [HybridTime#MAX] reads the newest rows, also within a batch.

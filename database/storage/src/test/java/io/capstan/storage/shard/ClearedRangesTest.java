@@ -6,7 +6,10 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
@@ -41,11 +44,29 @@ class ClearedRangesTest {
             return this;
         }
 
+        Result digest(long time) {
+            var digest = new Query.Digest(shard.replica(), new HybridTime(time), Bytes.EMPTY, 100);
+            return ((Outcome.Done) shard.read(digest)).result();
+        }
+
         KvBatch collect() {
             var batch = new KvBatch();
             shard.rows().garbageCollector(VectorClock.EMPTY).runStep(HybridTime.MAX, 10, batch);
             return batch;
         }
+    }
+
+    /// Nothing else limits the deleted rows that one page of a digest passes.
+    @Test
+    void aLaterDigestJumpsOverTheRange() {
+        var replica = new Replica();
+        Result before = replica.digest(50);
+        assertThat(replica.cleared().digest(50)).isEqualTo(before);
+        replica.store.movedBytes = 0;
+        Result after = replica.digest(51);
+        assertThat(replica.store.movedBytes).isLessThan(10);
+        replica.store.write(replica.collect());
+        assertThat(replica.digest(51)).isEqualTo(after).isNotEqualTo(before);
     }
 
     @Test

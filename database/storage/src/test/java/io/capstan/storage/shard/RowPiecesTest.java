@@ -2,7 +2,6 @@ package io.capstan.storage.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.kernel.log.FetchRequest;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.random.Randomness;
@@ -22,6 +21,7 @@ import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.kernel.cell.RowWeight;
+import io.capstan.kernel.log.FetchRequest;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

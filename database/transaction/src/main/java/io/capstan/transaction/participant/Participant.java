@@ -168,7 +168,16 @@ public final class Participant {
                     .endedWriterOfReads(step)
                     .or(() -> finishing.awaitedBy(step))
                     .ifPresentOrElse(
-                            writer -> blocked(request, writer), () -> context.submit(request));
+                            writer -> blocked(request, writer),
+                            () -> context.submit(withinRangeLimit(request)));
+    }
+
+    private Request withinRangeLimit(Request request) {
+        return request.operation() instanceof TransactionCommand.Commit commit
+                        && commit.clearsUntil().isPresent()
+                        && !context.store().rows().hasRoomForClearedRange()
+                ? request.withOperation(commit.withoutClearing())
+                : request;
     }
 
     /// Whether the replica can still read as of this time, and has all later versions.

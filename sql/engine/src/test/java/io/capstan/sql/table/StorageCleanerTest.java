@@ -3,7 +3,6 @@ package io.capstan.sql.table;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import io.capstan.core.Bytes;
 import io.capstan.sql.layout.CatalogRestore;
 import io.capstan.sql.layout.StorageKeys;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cleaner that is overtaken by a restore.
@@ -45,7 +45,8 @@ class StorageCleanerTest {
     @ParameterizedTest
     @CsvSource({"10, 0", "4000, 1"})
     void fewRowsAreClearedAsARangeOnlyIfTheyAreWide(int width, int ranges) {
-        db.execute("create table t as select repeat('x', " + width + ") from generate_series(1, 200)");
+        db.execute(
+                "create table t as select repeat('x', " + width + ") from generate_series(1, 200)");
         db.execute("drop table t");
         db.execute("vacuum");
         assertThat(store.shards().askedToClear).hasSize(ranges);
