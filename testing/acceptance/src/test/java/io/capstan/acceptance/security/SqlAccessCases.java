@@ -162,15 +162,15 @@ abstract class SqlAccessCases {
     /// It may be missing, because the log takes only so many refusals in a second.
     @Test
     void aRefusedQueryIsAuditedAtMostOnce() throws SQLException {
-        String query = "select id from watched where id = 1";
-        run(admin, "create table watched (id int primary key)");
-        run(admin, "select count(*) from watched");
+        String query = "select id from vault where id = 1";
+        run(admin, "create table vault (id int primary key)");
+        run(admin, "select count(*) from vault");
         assertThatThrownBy(() -> run(app, query)).hasMessageContaining("permission denied");
-        run(admin, "drop table watched");
-        cluster.awaitAudit("DROP TABLE capstan/public/watched");
+        run(admin, "drop table vault");
+        cluster.awaitAudit("DROP TABLE capstan/public/vault");
         assertThat(cluster.auditLog())
                 .content()
-                .doesNotContainPattern("(request_refused.*watched(?s:.*)){2}");
+                .doesNotContainPattern("(request_refused.*vault(?s:.*)){2}");
     }
 
     @Test
