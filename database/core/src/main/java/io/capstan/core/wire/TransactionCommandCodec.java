@@ -134,8 +134,10 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 voteRequest);
     }
 
-    private static TransactionCommand readCommit(
-            Optional<Bytes> clearsUntil, boolean briefOutcome, int kind, WireReader in) {
+    private static TransactionCommand readCommit(boolean briefOutcome, int first, WireReader in) {
+        Optional<Bytes> clearsUntil =
+                first == COMMIT_AND_CLEAR ? Optional.of(in.bytes()) : Optional.empty();
+        int kind = clearsUntil.isPresent() ? in.u8() : first;
         if (kind != COMMIT && kind != COMMIT_BATCH)
             throw new MalformedDataException("a command of kind " + kind + " is no commit");
         return new TransactionCommand.Commit(
@@ -169,7 +171,7 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
         return switch (kind) {
             case PREPARE, PREPARE_BATCH -> readPrepare(Optional.empty(), kind, in);
             case PREPARE_AND_VOTE -> readPrepare(Optional.of(VOTE_REQUEST.read(in)), in.u8(), in);
-            case COMMIT, COMMIT_BATCH -> readCommit(Optional.empty(), false, kind, in);
+            case COMMIT, COMMIT_BATCH, COMMIT_AND_CLEAR -> readCommit(false, kind, in);
             case PREPARE_AND_BIND -> {
                 TransactionCommand.VoteRequest asked = VOTE_REQUEST.read(in);
                 var binding =
@@ -178,11 +180,8 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
             }
             case BRIEF_OUTCOME -> {
                 int next = in.u8();
-                yield next == FINISH
-                        ? readFinish(true, in)
-                        : readCommit(Optional.empty(), true, next, in);
+                yield next == FINISH ? readFinish(true, in) : readCommit(true, next, in);
             }
-            case COMMIT_AND_CLEAR -> readCommit(Optional.of(in.bytes()), false, in.u8(), in);
             case STAGE ->
                     new TransactionCommand.Stage(
                             RequestTagCodec.INSTANCE.read(in),
