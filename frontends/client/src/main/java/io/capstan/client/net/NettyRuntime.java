@@ -16,6 +16,7 @@ final class NettyRuntime implements ClientRuntime {
 
     private final EventLoop loop;
     private final List<NettyRuntime> callers;
+    private final SharedTimers timers = new SharedTimers();
 
     /// `callers`: further loops that use the client.
     NettyRuntime(EventLoop loop, List<EventLoop> callers) {
@@ -65,8 +66,7 @@ final class NettyRuntime implements ClientRuntime {
 
     @Override
     public void scheduleOutsideLoop(Duration delay, Runnable task) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(task);
+        timers.schedule(delay, task);
     }
 
     @Override
