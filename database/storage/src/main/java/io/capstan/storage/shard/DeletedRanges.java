@@ -66,7 +66,7 @@ final class DeletedRanges {
 
     /// The row has a value now, or may have one for others: it is in no range any more.
     void rowWritten(Bytes key) {
-        unchecked.remove(key);
+        if (!unchecked.isEmpty() && key.compareTo(unchecked.last()) <= 0) unchecked.remove(key);
         Map.Entry<Bytes, Range> before = ranges.floorEntry(key);
         if (before == null || !before.getValue().contains(key)) return;
         Range cut = before.getValue();

@@ -52,11 +52,13 @@ final class PackedVersions {
 
     /// The number of its versions before this key.
     int countBefore(Bytes key) {
+        if (!key.startsWith(prefix)) return key.compareTo(prefix) < 0 ? 0 : count();
+        Bytes rest = key.slice(prefix.length(), key.length());
         int high = count();
         int low = 0;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (key(middle).compareTo(key) < 0) low = middle + 1;
+            if (field(2 * middle).compareTo(rest) < 0) low = middle + 1;
             else high = middle;
         }
         return low;
@@ -72,7 +74,10 @@ final class PackedVersions {
     }
 
     Bytes value(int index) {
-        int start = starts[2 * index + 1];
-        return Bytes.wrap(data, start, starts[2 * index + 2] - start);
+        return field(2 * index + 1);
+    }
+
+    private Bytes field(int number) {
+        return Bytes.wrap(data, starts[number], starts[number + 1] - starts[number]);
     }
 }

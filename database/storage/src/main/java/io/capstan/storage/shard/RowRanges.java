@@ -98,7 +98,7 @@ final class RowRanges {
         return new RowRanges(keys);
     }
 
-    private static int equalBits(Bytes one, Bytes other) {
+    static int equalBits(Bytes one, Bytes other) {
         int length = Math.min(one.length(), other.length());
         for (int i = 0; i < length; i++)
             if (one.at(i) != other.at(i))

@@ -19,6 +19,12 @@ final class RowsToClean {
     /// More would take over a millisecond to sort or merge.
     private static final int MAX_BYTES = 768 << 10;
 
+    /// A few runs of this length would exceed the limit, and be joined anyway.
+    private static final int MIN_KEYS_OF_RUN = 2_048;
+
+    /// Keeps a run within one SQL table or index.
+    private static final int MIN_EQUAL_BITS_OF_RUN = 32;
+
     private static final int UNSORTED_KEY_OVERHEAD = 56;
     private static final RowRanges ALL =
             new RowRanges(
@@ -56,6 +62,23 @@ final class RowsToClean {
         if (unsortedBytes > maxBytes) sort();
     }
 
+    /// A long ascending run, as from a load, is noted as one range.
+    void addAll(List<Bytes> routingKeys) {
+        int start = 0;
+        for (int end = 1; end <= routingKeys.size(); end++) {
+            Bytes last = routingKeys.get(end - 1);
+            if (end < routingKeys.size() && continuesRun(last, routingKeys.get(end))) continue;
+            if (end - start >= MIN_KEYS_OF_RUN) add(new KeyRange(routingKeys.get(start), last));
+            else routingKeys.subList(start, end).forEach(this::add);
+            start = end;
+        }
+    }
+
+    private static boolean continuesRun(Bytes last, Bytes next) {
+        return last.compareTo(next) < 0 && RowRanges.equalBits(last, next) >= MIN_EQUAL_BITS_OF_RUN;
+    }
+
+    /// With both bounds.
     void add(KeyRange keys) {
         noted =
                 withinLimit(

@@ -129,7 +129,7 @@ final class UnflushedVersions {
 
     /// The store holds the changes now. `store`: to look for ranges of deleted rows there.
     void clear(KvStore.View store) {
-        for (Version each : versions) toClean.add(each.routingKey());
+        toClean.addAll(versions.stream().map(Version::routingKey).toList());
         for (Version each : versions) {
             cache.update(each.routingKey(), each.row());
             scanned.written(each.storeKey(), each.stored());
