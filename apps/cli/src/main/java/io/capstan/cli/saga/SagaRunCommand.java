@@ -88,6 +88,7 @@ final class SagaRunCommand implements Callable<Integer> {
             throw server.usage("FILE and --input-file cannot both be standard input");
         try {
             SagaFile file = read(path, SagaFile::parse);
+            file.linesWithIdLikeNumbers().forEach(this::warnOfNumber);
             if (checkOnly && texts.isEmpty() && inputPath == null) return printSteps(file);
             SagaValue.Fields values =
                     inputPath == null
@@ -103,6 +104,14 @@ final class SagaRunCommand implements Callable<Integer> {
                                     + SagaText.printable(String.valueOf(refusal.getMessage())));
             return ExitCode.FAILED;
         }
+    }
+
+    private void warnOfNumber(int line) {
+        terminal.err()
+                .println(
+                        "warning: line "
+                                + line
+                                + " has a value like 12e4, which is sent as the number 120000; put a text in quotes, or write a number as 12e+4");
     }
 
     private Map<String, String> inputTexts() {

@@ -31,18 +31,14 @@ record DeclaredInput(String name, Type type, Optional<SagaValue> byDefault, int 
         YamlFields fields = entry.fields("an input", "type", "default");
         Type type = type(fields.required("type"));
         Optional<SagaValue> byDefault =
-                fields.optional("default").map(value -> valueOf(type, value));
+                fields.optional("default")
+                        .map(value ->
+                                type == Type.TEXT
+                                        ? new SagaValue.Text(value.text())
+                                        : value.json(YamlValue::text));
         DeclaredInput input = new DeclaredInput(name, type, byDefault, entry.line());
         byDefault.ifPresent(input::check);
         return input;
-    }
-
-    private static SagaValue valueOf(Type type, YamlValue written) {
-        if (type == Type.TEXT) return new SagaValue.Text(written.text());
-        SagaValue value = written.json(YamlValue::text);
-        return type == Type.NUMBER && written.isUnquoted(".+")
-                ? JsonValues.tryParse(written.text()).orElse(value)
-                : value;
     }
 
     private static Type type(YamlValue word) {

@@ -24,6 +24,7 @@ public final class SagaFile {
     private static final Pattern STEP = Pattern.compile("step ([\\w-]+): ");
 
     private final SagaDefinition definition;
+    private final List<Integer> linesWithIdLikeNumbers;
     private final Map<String, StepReader.StepLines> steps;
     private final Map<String, DeclaredInput> declared = new LinkedHashMap<>();
 
@@ -68,12 +69,18 @@ public final class SagaFile {
                         fields.optional("retry"));
         definition = reader.read(fields.required("steps"));
         steps = reader.lines();
+        linesWithIdLikeNumbers = root.linesWithIdLikeNumbers();
         for (ActionReader.Use use : usesOfInputs())
             nameOf(use).ifPresent(input -> requireKnown(input, use.line()));
     }
 
     public SagaDefinition definition() {
         return definition;
+    }
+
+    /// Where a value such as `12e4` was read as a number, although it may be meant as an id.
+    public List<Integer> linesWithIdLikeNumbers() {
+        return linesWithIdLikeNumbers;
     }
 
     /// The input of one run: the file's defaults, replaced by `values`, and these by `texts`, which

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -32,7 +34,9 @@ final class YamlValue {
     private static final List<Tag> KNOWN_TAGS =
             List.of(YamlParser.UNQUOTED, Tag.STR, Tag.SEQ, Tag.MAP);
 
-    private static final class Budget {
+    /// What all values of a file share.
+    private static final class Reading {
+        final SortedSet<Integer> linesWithIdLikeNumbers = new TreeSet<>();
         long left = MAX_SIZE;
     }
 
@@ -40,21 +44,21 @@ final class YamlValue {
     private final String name;
     private final int line;
     private final int depth;
-    private final Budget budget;
+    private final Reading reading;
 
     static YamlValue root(Node node) {
-        return new YamlValue(node, "the file", node, 0, new Budget());
+        return new YamlValue(node, "the file", node, 0, new Reading());
     }
 
     /// `start`: its key, if it has one.
-    private YamlValue(Node node, String name, Node start, int depth, Budget budget) {
+    private YamlValue(Node node, String name, Node start, int depth, Reading reading) {
         this.node = node;
         this.name = name;
         this.line = start.getStartMark().getLine() + 1;
         this.depth = depth;
-        this.budget = budget;
-        budget.left -= 16 + (node instanceof ScalarNode scalar ? scalar.getValue().length() : 0);
-        if (budget.left < 0 || depth > MAX_DEPTH)
+        this.reading = reading;
+        reading.left -= 16 + (node instanceof ScalarNode scalar ? scalar.getValue().length() : 0);
+        if (reading.left < 0 || depth > MAX_DEPTH)
             throw error("the file is too large or too deep once its aliases are replaced");
         if (!KNOWN_TAGS.contains(node.getTag()))
             throw error(
@@ -62,11 +66,15 @@ final class YamlValue {
     }
 
     private YamlValue child(Node value, String childName, Node start) {
-        return new YamlValue(value, childName, start, depth + 1, budget);
+        return new YamlValue(value, childName, start, depth + 1, reading);
     }
 
     int line() {
         return line;
+    }
+
+    List<Integer> linesWithIdLikeNumbers() {
+        return List.copyOf(reading.linesWithIdLikeNumbers);
     }
 
     MalformedFileException error(String problem) {
@@ -98,7 +106,7 @@ final class YamlValue {
         return isUnquoted("|~|null|Null|NULL");
     }
 
-    boolean isUnquoted(String pattern) {
+    private boolean isUnquoted(String pattern) {
         return node instanceof ScalarNode scalar
                 && node.getTag().equals(YamlParser.UNQUOTED)
                 && scalar.getValue().matches(pattern);
@@ -165,8 +173,8 @@ final class YamlValue {
         return new YamlFields(this, what, List.of(keys));
     }
 
-    /// Without quotes, what JSON reads as a number is one, and so on; `007` and `no` are texts, and
-    /// as in YAML 1.1 so is `12e4`, which is more often an id. `text` reads those.
+    /// Without quotes, what JSON reads as a number is one, and so on; `007` and `no` are texts.
+    /// `text` reads those.
     SagaValue json(Function<YamlValue, String> text) {
         if (isList())
             return check(() ->
@@ -178,9 +186,9 @@ final class YamlValue {
         }
         if (isNull()) return new SagaValue.Null();
         if (isBool()) return new SagaValue.Bool(bool());
-        return (isUnquoted("(?!\\d+[eE]\\d+$)-?\\d.*")
-                        ? JsonValues.tryParse(text())
-                        : Optional.<SagaValue>empty())
+        if (isUnquoted("\\d+[eE]\\d+") && JsonValues.tryParse(text()).isPresent())
+            reading.linesWithIdLikeNumbers.add(line);
+        return (isUnquoted("-?\\d.*") ? JsonValues.tryParse(text()) : Optional.<SagaValue>empty())
                 .orElseGet(() -> new SagaValue.Text(text.apply(this)));
     }
 }

@@ -1,5 +1,7 @@
 package io.capstan.saga.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.client.saga.SagaValue;
@@ -65,9 +67,18 @@ final class LimitedBody implements HttpResponse.BodySubscriber<SagaValue> {
         body.completeExceptionally(failure);
     }
 
+    /// Many servers name one of these two charsets by default, whatever they send. Text that really
+    /// is in them is hardly ever valid UTF-8 with another meaning.
+    private String text() {
+        String utf8 = received.toString(UTF_8);
+        boolean isMislabelled =
+                List.of(ISO_8859_1, US_ASCII).contains(charset) && utf8.indexOf('\uFFFD') < 0;
+        return isMislabelled ? utf8 : received.toString(charset);
+    }
+
     @Override
     public void onComplete() {
-        String text = received.toString(charset).replaceFirst("^\uFEFF", "");
+        String text = text().replaceFirst("^\uFEFF", "");
         body.complete(
                 text.isBlank()
                         ? new SagaValue.Null()

@@ -132,7 +132,9 @@ class SagaFileTest {
                         parse(ONE_REQUEST + body).definition().steps().getFirst().action();
         assertThat(http.body().orElseThrow().toJson().replace('"', '\''))
                 .isEqualTo(
-                        "{'a':'no','b':'010','c':1.10,'d':'7','e':'12:30','f':'2026-01-02','g':true,'h':null,'i':'12e4','j':1500}");
+                        "{'a':'no','b':'010','c':1.10,'d':'7','e':'12:30','f':'2026-01-02','g':true,'h':null,'i':120000,'j':1500}");
+        assertThat(parse(ONE_REQUEST + body).linesWithIdLikeNumbers()).hasSize(1);
+        assertThat(parse(ONE_REQUEST + "['12e4', 12e+4]").linesWithIdLikeNumbers()).isEmpty();
     }
 
     @Test

@@ -74,7 +74,9 @@ class JdkHttpCallerTest {
     @Test
     void aBodyIsReadInTheCharsetThatItNames() throws IOException {
         String type = "\r\nContent-Type: text/plain; Charset=";
-        assertThat(answered("200 OK", type + "\"ISO-8859-1\"", "ü"))
+        assertThat(answered("200 OK", type + "ISO-8859-1", "ü"))
+                .isEqualTo(response(200, SagaValue.of("ü"), 0));
+        assertThat(answered("200 OK", type + "\"windows-1252\"", "ü"))
                 .isEqualTo(response(200, SagaValue.of("Ã¼"), 0));
         assertThat(answered("200 OK", type + "unknown", "ü"))
                 .isEqualTo(response(200, SagaValue.of("ü"), 0));
