@@ -62,7 +62,7 @@ public final class SinkCommand implements Runnable {
     public void run() {
         throw new CommandLine.ParameterException(
                 spec.commandLine(),
-                "name a command: create, list, show, alter, pause, resume, resync or drop");
+                "name a command: create, list, show, alter, pause, resume, resync, take-over or drop");
     }
 
     @Command(
@@ -297,6 +297,14 @@ public final class SinkCommand implements Runnable {
             mixinStandardHelpOptions = true)
     int resume(@Mixin ServerOptions server, @Mixin OneSink sink) {
         return change(server, sink, "resumed", jobs -> jobs.resume(KIND, sink.name));
+    }
+
+    @Command(
+            name = "take-over",
+            description = "Makes you the owner of a sink, so that it runs with your rights.",
+            mixinStandardHelpOptions = true)
+    int takeOver(@Mixin ServerOptions server, @Mixin OneSink sink) {
+        return change(server, sink, "took over", jobs -> jobs.takeOver(KIND, sink.name));
     }
 
     @Command(

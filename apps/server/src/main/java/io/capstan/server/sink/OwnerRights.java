@@ -23,20 +23,24 @@ public record OwnerRights(JobNode node, Optional<NodeSecurity> security)
 
     @Override
     public void requireTable(String user, String table) {
-        node.require(user, Grant.on(Privilege.READ, table));
+        if (security.isPresent() && !permissionsOf(user).include(Grant.EVERYTHING))
+            node.require(user, Grant.on(Privilege.READ, table));
+    }
+
+    private Permissions permissionsOf(String owner) {
+        return security.flatMap(secure -> secure.roles().permissions(owner))
+                .orElseThrow(() ->
+                        CapstanException.refused(
+                                ErrorCode.PERMISSION_DENIED,
+                                "its owner "
+                                        + owner
+                                        + " is no longer a user; an administrator can use capstan sink take-over, or drop it"));
     }
 
     @Override
     public void requireSqlTable(String user, String database, SqlCatalog known, int oid) {
         if (security.isEmpty()) return;
-        Permissions held =
-                security.get()
-                        .roles()
-                        .permissions(user)
-                        .orElseThrow(() ->
-                                CapstanException.refused(
-                                        ErrorCode.PERMISSION_DENIED,
-                                        "its owner " + user + " is no longer a user"));
+        Permissions held = permissionsOf(user);
         if (held.include(Grant.on(Privilege.READ, Grant.ALL_TABLES))) return;
         for (int attempt = 1; ; attempt++) {
             Outcome.Refused refusal =

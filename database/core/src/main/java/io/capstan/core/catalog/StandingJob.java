@@ -140,6 +140,11 @@ public record StandingJob(
                 kind, name, id, owner, definition, secret, run, next, nextProblem, growth);
     }
 
+    public StandingJob withOwner(String next) {
+        return new StandingJob(
+                kind, name, id, next, definition, secret, run, checkpoint, problem, growth);
+    }
+
     public StandingJob withDefinition(Bytes next, Bytes nextSecret) {
         return new StandingJob(
                 kind, name, id, owner, next, nextSecret, run, checkpoint, problem, growth);

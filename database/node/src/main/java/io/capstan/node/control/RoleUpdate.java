@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -39,6 +40,9 @@ record RoleUpdate(
         for (RoleChange change : changes) {
             Optional<Outcome.Refused> refusal = editor.apply(change);
             if (refusal.isPresent()) return new RoleUpdate(conditions, List.of(), refusal);
+            if (change instanceof RoleChange.Create)
+                for (StandingJob job : catalog.jobRows().standing())
+                    if (job.owner().equals(change.role())) return refuseOwnersName(catalog, job);
         }
         try {
             sealing.changes(before, editor.result()).forEach(editor::apply);
@@ -61,6 +65,22 @@ record RoleUpdate(
                                 + MAX_BYTES
                                 + " bytes; drop some, or share grants through roles");
         return new RoleUpdate(conditions, List.of(), Optional.of(tooLarge));
+    }
+
+    /// A job knows its owner by name. It would send what the new user may read to the address that
+    /// the dropped one has chosen.
+    private static RoleUpdate refuseOwnersName(Catalog catalog, StandingJob job) {
+        return new RoleUpdate(
+                List.of(
+                        SystemTableRequests.unchanged(catalog, CatalogKeys.ROLES),
+                        SystemTableRequests.unchanged(catalog, job.key())),
+                List.of(),
+                Refusal.refused(
+                        ErrorCode.MALFORMED,
+                        job.description()
+                                + " belongs to an earlier user "
+                                + job.owner()
+                                + " and would get the rights of the new one; drop it or take it over first"));
     }
 
     @Override

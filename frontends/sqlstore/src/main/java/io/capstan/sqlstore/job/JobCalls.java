@@ -52,6 +52,7 @@ record JobCalls(JobNode node, StandingWork work, String user, JobCall call) {
                 case PAUSE -> control(ControlJob.Action.PAUSE);
                 case RESUME -> control(ControlJob.Action.RESUME);
                 case DROP -> stored().remove(own());
+                case TAKE_OVER -> takeOver();
                 case LIST -> {
                     return done(page());
                 }
@@ -107,7 +108,16 @@ record JobCalls(JobNode node, StandingWork work, String user, JobCall call) {
 
     private void alter() {
         StandingJob job = own();
-        if (!stored().replace(job, defined(job).inNextRun(node.client().runtime().wallMillis())))
+        restart(job, defined(job));
+    }
+
+    private void takeOver() {
+        StandingJob job = own();
+        restart(job, job.withOwner(user));
+    }
+
+    private void restart(StandingJob job, StandingJob changed) {
+        if (!stored().replace(job, changed.inNextRun(node.client().runtime().wallMillis())))
             throw CapstanException.refused(
                     ErrorCode.NOT_READY, job.description() + " has just changed; retry");
     }

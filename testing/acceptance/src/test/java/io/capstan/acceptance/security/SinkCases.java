@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.job.StandingJobs;
 import io.capstan.core.Bytes;
+import io.capstan.core.access.RoleChange;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.server.sink.SinkConnection;
 import io.capstan.sqlstore.sink.SinkDefinition;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
@@ -99,17 +101,32 @@ abstract class SinkCases {
             sql(
                     "insert into shipped values ('second'); alter table shipped disable row level security");
             eventually(() -> assertThat(received.toString()).contains("second"));
-            new StandingJobs(owner).drop("sink", "shipped");
+            passesToNoLaterUserOfTheName();
+            new StandingJobs(cluster.root).drop("sink", "shipped");
             cluster.awaitAudit("done: drop sink shipped");
         } finally {
             hook.stop(0);
         }
     }
 
+    private void passesToNoLaterUserOfTheName() {
+        cluster.root.changeRoles(List.of(new RoleChange.Drop("shipper", false)));
+        eventually(() ->
+                assertThat(cluster.run("sink show shipped").text()).contains("no longer a user"));
+        assertThatThrownBy(() -> cluster.user("shipper"))
+                .hasMessageContaining("sink shipped belongs to an earlier user");
+        sql("insert into shipped values ('third')");
+        assertThat(cluster.run("sink take-over shipped").code()).isZero();
+        eventually(() -> assertThat(received.toString()).contains("third"));
+        cluster.user("shipper");
+    }
+
     private static void isHiddenFrom(CapstanClient other) {
         Bytes row = StandingJob.key("sink", "shipped");
         assertThat(new StandingJobs(other).list("sink")).isEmpty();
         assertThatThrownBy(() -> new StandingJobs(other).pause("sink", "shipped"))
+                .hasMessageContaining("you have no sink");
+        assertThatThrownBy(() -> new StandingJobs(other).takeOver("sink", "shipped"))
                 .hasMessageContaining("you have no sink");
         assertThatThrownBy(() -> other.systemTable().get(row)).hasMessageContaining("CAP-1903");
         assertThatThrownBy(() -> other.systemTable().delete(row)).hasMessageContaining("CAP-1903");

@@ -17,6 +17,7 @@ public record JobCall(
         PAUSE,
         RESUME,
         DROP,
+        TAKE_OVER,
         LIST,
         ASK
     }

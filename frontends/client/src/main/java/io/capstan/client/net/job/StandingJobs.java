@@ -49,6 +49,11 @@ public record StandingJobs(CapstanClient client) {
         send(JobCall.Action.RESUME, kind, name, Bytes.EMPTY, Bytes.EMPTY);
     }
 
+    /// The user, who must be an administrator, becomes its owner.
+    public void takeOver(String kind, String name) {
+        send(JobCall.Action.TAKE_OVER, kind, name, Bytes.EMPTY, Bytes.EMPTY);
+    }
+
     public void drop(String kind, String name) {
         send(JobCall.Action.DROP, kind, name, Bytes.EMPTY, Bytes.EMPTY);
     }
