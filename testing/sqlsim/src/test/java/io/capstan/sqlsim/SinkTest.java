@@ -33,7 +33,7 @@ class SinkTest extends SimulatedSqlCases {
     private static final String TABLE = "create table t (id int primary key, v int)";
 
     private final List<Object> violations = new ArrayList<>();
-    private final SimulatedTarget target =
+    private SimulatedTarget target =
             new SimulatedTarget(true, new Randomness(1), violations::add, _ -> {});
     private SqlConnection sql;
     private SimulatedJobs jobs;
@@ -151,6 +151,91 @@ class SinkTest extends SimulatedSqlCases {
                         "r{k:2}{k:2,v:2x}",
                         "t",
                         "r{id:3}{id:3,v:3}");
+    }
+
+    @Test
+    void theLimitOfHeldBytesAlsoHoldsWhileTheTargetIsDownAndStaysPassed() {
+        deliver(TABLE, "insert into t select i, 0 from generate_series(1, 20) i");
+        act(client -> client.alterTable("sql.capstan", Map.of("version_age", "5s")));
+        act(client -> new ClusterJobs(client).set(Map.of("jobs.max_held", "1KiB")));
+        target.setDown(true);
+        pass(4);
+        run(sql, "create table other (id int)");
+        pass(36);
+        for (int i = 0; i < 10; i++) run(sql, "update t set v = v + 1");
+        pass(40);
+        assertThat(world.node(1).host().knowledge().catalog().versionHolds()).isEmpty();
+        assertThat(job().detail()).contains("jobs.max_held");
+    }
+
+    @Test
+    void aTableThatTakesTheNameReplacesTheRenamedOne() {
+        deliver(TABLE);
+        run(
+                sql,
+                "alter table t rename to old",
+                "insert into old values (1, 1)",
+                TABLE,
+                "insert into old values (2, 2)",
+                "insert into t values (3, 3)");
+        assertThat(news(4)).containsExactly("c{id:1}{id:1,v:1}", "t", "c{id:3}{id:3,v:3}");
+    }
+
+    @Test
+    void aResyncByAFormerNameIsRefusedAndTheTableGoesOn() {
+        deliver(TABLE);
+        run(sql, "alter table t rename to u");
+        assertThatThrownBy(() -> call(JobCall.Action.ALTER, 1))
+                .hasMessageContaining("no table public.t");
+        run(sql, "insert into u values (1, 1)");
+        assertThat(news(2)).containsExactly("c{id:1}{id:1,v:1}");
+    }
+
+    @Test
+    void aRenamedLabelInTheKeyIsATruncationButANewOneIsNot() {
+        deliver("create type e as enum ('a')", "create table t (id e primary key)");
+        run(
+                sql,
+                "alter type e add value 'b'",
+                "insert into t values ('b')",
+                "alter type e rename value 'b' to 'c'");
+        assertThat(news(4)).containsExactly("c{id:b}{id:b}", "t", "r{id:c}{id:c}");
+    }
+
+    @Test
+    void theReasonForAStopHasTheWholeName() {
+        deliver(TABLE);
+        run(sql, "alter table t rename to \"a; b\"", "truncate \"a; b\"", "drop table \"a; b\"");
+        pass(4);
+        assertThat(job().problem()).contains("\"a; b\" was dropped)");
+    }
+
+    @Test
+    void aRestartedNodeWaitsForItsOwnLastRequestToAWebhook() {
+        target = new SimulatedTarget(false, new Randomness(1), violations::add, _ -> {});
+        deliver(TABLE);
+        act(_ -> jobs.displaceRunners());
+        run(sql, "insert into t values (1, 1)");
+        assertThat(news(4)).isEmpty();
+        assertThat(news(9)).hasSize(1);
+    }
+
+    @Test
+    void aPageOfRowsWithGigabytesOfJsonIsWrittenBatchByBatch() {
+        target.setDown(true);
+        deliver(
+                TABLE,
+                "insert into t select generate_series(1, 2000)",
+                "alter table t add w text default repeat(chr(1), 400000)");
+        assertThat(job().problem()).isEqualTo("the target is down");
+    }
+
+    @Test
+    void aBatchThatIsTooLargeComesInSmallerOnesInItsOrder() {
+        deliver(TABLE, "insert into t values (1, 0)");
+        target.setMaxMessages(2);
+        for (int i = 0; i < 9; i++) run(sql, "update t set v = v + 1");
+        assertThat(news(2)).hasSize(9).isSorted();
     }
 
     @Test

@@ -7,10 +7,12 @@ import io.capstan.saga.engine.port.HttpAnswer;
 import io.capstan.saga.http.JdkHttpCaller;
 import io.capstan.sqlstore.sink.SinkMessage;
 import io.capstan.sqlstore.sink.SinkTarget;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -74,6 +76,15 @@ final class WebhookTarget implements SinkTarget {
         HttpResponse<Void> response = exchange(request.build());
         int status = response.statusCode();
         if (status / 100 == 2) return;
+        if (status == HttpURLConnection.HTTP_ENTITY_TOO_LARGE)
+            throw new TooLarge(
+                    Job.NEEDS_DECISION
+                            + to
+                            + " refuses a request of "
+                            + body(messages).getBytes(StandardCharsets.UTF_8).length
+                            + " bytes for "
+                            + messages.getFirst().topic()
+                            + " with status 413; raise its limit");
         boolean mayPass = status >= 500 || List.of(408, 425, 429).contains(status);
         Duration wait =
                 response.headers()

@@ -38,16 +38,19 @@ final class CatalogFeed implements AutoCloseable {
             CapstanClient client,
             String database,
             Optional<HybridTime> start,
-            Duration rowInterval,
+            FeedOptions ofRows,
             Duration deadline) {
         keyspace = KeyspaceNames.ofDatabase(database);
         FeedOptions options =
                 FeedOptions.DEFAULT
                         .withPrefix(StorageKeys.CATALOG_ENTRIES)
                         .withFirstScan()
+                        .withMaxLag(ofRows.maxLag())
                         .withResolvedInterval(
                                 Duration.ofMillis(
-                                        Math.max(MIN_INTERVAL_MILLIS, rowInterval.toMillis() / 4)));
+                                        Math.max(
+                                                MIN_INTERVAL_MILLIS,
+                                                ofRows.resolvedInterval().toMillis() / 4)));
         feed = client.watch(keyspace, start.map(options::withStartTime).orElse(options));
         try {
             while (resolved.equals(HybridTime.ZERO))

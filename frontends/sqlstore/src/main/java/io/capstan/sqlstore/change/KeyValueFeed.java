@@ -19,9 +19,7 @@ import io.capstan.sql.access.Rights;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.type.json.JsonText;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import java.util.Optional;
 
 /// The [KeyedFeed] of a key-value table, whose rows have the columns `key`, `value` and perhaps
@@ -57,27 +55,24 @@ public record KeyValueFeed(String table, Feed feed) implements KeyedFeed {
         FeedBatch batch = feed.next(Duration.ZERO);
         HybridTime scanTime = feed.cursor().startTime();
         String source = source();
-        List<RowChange> changes = new ArrayList<>();
-        for (FeedChange change : batch.changes()) {
-            String key = "{" + member("key", change.key()) + "}";
-            // A deletion without a previous row may be of a row that has expired, and that the
-            // receiver still has.
-            char op =
-                    RowChange.opOf(
-                            change,
-                            change.previous().isPresent() || change.isDeletion(),
-                            !change.isDeletion());
-            changes.add(
-                    new RowChange(
-                            op,
-                            key,
-                            key,
-                            json(change.previous()),
-                            json(change.row()),
-                            source,
-                            change.isFromScan() ? scanTime : change.time()));
-        }
-        return new Batch(changes, batch.resolved());
+        return new Batch(
+                batch.changes().stream().map(change -> rowChange(change, source, scanTime)),
+                batch.resolved());
+    }
+
+    private static RowChange rowChange(FeedChange change, String source, HybridTime scanTime) {
+        String key = "{" + member("key", change.key()) + "}";
+        // A deletion without a previous row may be of a row that has expired, and that the
+        // receiver still has.
+        boolean hadRow = change.previous().isPresent() || change.isDeletion();
+        return new RowChange(
+                RowChange.opOf(change, hadRow, !change.isDeletion()),
+                key,
+                key,
+                json(change.previous()),
+                json(change.row()),
+                source,
+                change.isFromScan() ? scanTime : change.time());
     }
 
     private static String json(Optional<Row> found) {
@@ -106,6 +101,11 @@ public record KeyValueFeed(String table, Feed feed) implements KeyedFeed {
 
     @Override
     public Optional<Restart> restart() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> endReason() {
         return Optional.empty();
     }
 

@@ -2,13 +2,15 @@ package io.capstan.sqlstore.change;
 
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.schema.SqlCatalog;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A feed for a receiver that keeps rows by the texts of their keys. Its keys keep their form, and
 /// scanned rows have the time of their scan, so the times of a key never fall.
 public interface KeyedFeed extends AutoCloseable {
-    record Batch(List<RowChange> changes, Optional<HybridTime> resolved) {}
+    /// The changes are written one by one as they are read: column names and defaults can make them
+    /// many times larger than the stored rows.
+    record Batch(Stream<RowChange> changes, Optional<HybridTime> resolved) {}
 
     /// A feed of the table with this oid that begins with a scan at this time misses nothing.
     record Restart(int oid, HybridTime time) {}
@@ -26,6 +28,9 @@ public interface KeyedFeed extends AutoCloseable {
 
     /// Present once the feed has delivered all up to a `TRUNCATE` or the like.
     Optional<Restart> restart();
+
+    /// Present once it has delivered all up to the statement that ends it: what that has done.
+    Optional<String> endReason();
 
     /// 0 for a key-value table.
     int oid();

@@ -31,7 +31,7 @@ public record KeyedSqlFeed(String database, SqlFeed feed) implements KeyedFeed {
                                 oid,
                                 cursor.map(SqlFeedCursor::parseAll).orElse(List.of()),
                                 options);
-        return new KeyedSqlFeed(database, feed.keyed());
+        return new KeyedSqlFeed(database, feed.keyed(SqlTableName.parse(table)));
     }
 
     @Override
@@ -42,6 +42,11 @@ public record KeyedSqlFeed(String database, SqlFeed feed) implements KeyedFeed {
     @Override
     public Optional<Restart> restart() {
         return feed.restart();
+    }
+
+    @Override
+    public Optional<String> endReason() {
+        return feed.endReason();
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +39,11 @@ public final class SqlFeed implements AutoCloseable {
 
     /// From this time on the rows are not the table's. `successor`: the oid of the table that has
     /// them or its name then.
-    private record End(HybridTime time, CapstanException why, Optional<Integer> successor) {}
+    private record End(
+            HybridTime time,
+            CapstanException why,
+            Optional<String> lossOfRows,
+            Optional<Integer> successor) {}
 
     /// How long the first read of the catalog may be without progress.
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
@@ -68,7 +71,10 @@ public final class SqlFeed implements AutoCloseable {
 
     private @Nullable End end;
     private boolean hasEnded;
-    private boolean isKeyed;
+
+    /// The name by which the reader of a [KeyedFeed] knows the table.
+    private Optional<SqlTableName> keyedName = Optional.empty();
+
     private SqlCatalog lastWithTable;
 
     /// Starts a feed. Of the options only the start time, the first scan, the interval of resolved
@@ -224,8 +230,7 @@ public final class SqlFeed implements AutoCloseable {
             FeedOptions options) {
         try {
             if (KeyspaceNames.isValidDatabaseName(database))
-                return new CatalogFeed(
-                        client, database, start, options.resolvedInterval(), OPEN_TIMEOUT);
+                return new CatalogFeed(client, database, start, options, OPEN_TIMEOUT);
         } catch (CapstanException e) {
             if (!e.is(ErrorCode.UNKNOWN_TABLE)) throw e;
         }
@@ -265,7 +270,7 @@ public final class SqlFeed implements AutoCloseable {
         KeyedFeed.Batch batch = nextChanges(timeout, hiddenColumns);
         long nowMillis = wallMillis.getAsLong();
         return new Batch(
-                batch.changes().stream().map(change -> change.envelopeWithKey(nowMillis)).toList(),
+                batch.changes().map(change -> change.envelopeWithKey(nowMillis)).toList(),
                 batch.resolved());
     }
 
@@ -275,15 +280,17 @@ public final class SqlFeed implements AutoCloseable {
         HybridTime latest = HybridTime.ZERO;
         for (StorageFeed each : storages.values()) latest = HybridTime.max(latest, each.receive());
         if (!knowsCatalogUntil(latest, timeout))
-            return new KeyedFeed.Batch(List.of(), Optional.empty());
+            return new KeyedFeed.Batch(Stream.empty(), Optional.empty());
         HybridTime last = end == null ? HybridTime.MAX : end.time().previous();
-        List<RowChange> changes = new ArrayList<>();
-        storages.values().forEach(each -> each.deliver(last, isKeyed, hiddenColumns, changes));
+        List<Supplier<Optional<RowChange>>> changes = new ArrayList<>();
+        storages.values()
+                .forEach(each -> each.deliver(last, keyedName.isPresent(), hiddenColumns, changes));
         HybridTime resolved =
                 storages.values().stream().map(StorageFeed::resolved).reduce(last, HybridTime::min);
         hasEnded = resolved.equals(last);
         return new KeyedFeed.Batch(
-                changes, Optional.of(resolved).filter(time -> time.isAfter(HybridTime.ZERO)));
+                changes.stream().flatMap(change -> change.get().stream()),
+                Optional.of(resolved).filter(time -> time.isAfter(HybridTime.ZERO)));
     }
 
     private void awaitAnyBatch(Duration timeout) {
@@ -315,11 +322,11 @@ public final class SqlFeed implements AutoCloseable {
         Map<Integer, TableDefinition> tables = new LinkedHashMap<>();
         if (now.entry(first.oid()).orElse(null) instanceof TableDefinition root)
             now.withDescendants(root).forEach(table -> tables.put(table.oid(), table));
+        Optional<String> loss = lossOfRows(now, tables);
         end =
-                lossOfRows(now, tables)
-                        .map(SqlFeed::ended)
+                loss.map(SqlFeed::ended)
                         .or(() -> refusal(now, tables))
-                        .map(why -> new End(time, why, successorIn(now)))
+                        .map(why -> new End(time, why, loss, successorIn(now)))
                         .orElse(null);
         if (end != null) return;
         lastWithTable = now;
@@ -336,7 +343,9 @@ public final class SqlFeed implements AutoCloseable {
     }
 
     private Optional<Integer> successorIn(SqlCatalog now) {
-        return now.object(TableDefinition.class, first.oid())
+        return keyedName
+                .flatMap(wanted -> wanted.findIn(now))
+                .or(() -> now.object(TableDefinition.class, first.oid()))
                 .or(() -> nameOf(table(), lastWithTable).findIn(now))
                 .filter(_ -> !catalog.isBeingRestored())
                 .map(TableDefinition::oid);
@@ -370,19 +379,22 @@ public final class SqlFeed implements AutoCloseable {
             if (table.storage().id() != feed.storageId)
                 return Optional.of(feed.name + " was truncated, or rewritten by ALTER TABLE");
         }
-        return isKeyed && !keyNames(first).equals(keyNames(now.table(first.oid())))
-                ? Optional.of("the key of " + name + " has other columns")
-                : Optional.empty();
-    }
-
-    private static List<String> keyNames(TableDefinition table) {
-        return RowEnvelope.keyColumns(table).map(TableColumn::name).toList();
+        if (keyedName.isEmpty()) return Optional.empty();
+        if (keyedName.get().findIn(now).filter(named -> named.oid() != first.oid()).isPresent())
+            return Optional.of("another table is now called " + keyedName.get());
+        return KeyTexts.stay(table(), now.table(first.oid()))
+                ? Optional.empty()
+                : Optional.of("the keys of " + name + " have another form");
     }
 
     /// From now on it keeps the promises of a [KeyedFeed].
-    SqlFeed keyed() {
-        isKeyed = true;
+    SqlFeed keyed(SqlTableName knownAs) {
+        keyedName = Optional.of(knownAs);
         return this;
+    }
+
+    Optional<String> endReason() {
+        return Optional.ofNullable(end).filter(_ -> hasEnded).flatMap(End::lossOfRows);
     }
 
     Optional<KeyedFeed.Restart> restart() {

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The changes in the storage of one table, which is that of a [SqlFeed] or a descendant of it. A
@@ -91,20 +92,15 @@ final class StorageFeed implements AutoCloseable {
             HybridTime last,
             boolean datesScan,
             IntPredicate hiddenColumns,
-            List<RowChange> changes) {
+            List<Supplier<Optional<RowChange>>> changes) {
         if (arrival == null) return;
-        for (FeedChange change : arrival.batch().changes())
-            if (!change.time().isAfter(last))
-                definitions
-                        .floorEntry(change.time())
-                        .getValue()
-                        .of(
-                                change,
-                                datesScan && change.isFromScan()
-                                        ? delivered.rows().startTime()
-                                        : change.time(),
-                                hiddenColumns)
-                        .ifPresent(changes::add);
+        for (FeedChange change : arrival.batch().changes()) {
+            if (change.time().isAfter(last)) continue;
+            RowEnvelope envelope = definitions.floorEntry(change.time()).getValue();
+            HybridTime time =
+                    datesScan && change.isFromScan() ? delivered.rows().startTime() : change.time();
+            changes.add(() -> envelope.of(change, time, hiddenColumns));
+        }
         resolved = arrival.batch().resolved().orElse(resolved);
         definitions.headMap(definitions.floorKey(resolved)).clear();
         delivered = new SqlFeedCursor(storageId, arrival.after().rows().notAfter(last));

@@ -52,7 +52,9 @@ record HeldBytes(CapstanClient client, StandingJob job) {
         }
         if (hold().since().isAfter(before.from()))
             return new StandingJob.Growth(now(), total, 0, false);
-        long grown = Math.max(0, total - before.baseBytes());
+        // The tables shrink once their versions are removed, but a new hold brings none back.
+        long grown =
+                Math.max(before.isOverLimit() ? before.bytes() : 0, total - before.baseBytes());
         return new StandingJob.Growth(
                 before.from(),
                 before.baseBytes(),

@@ -30,6 +30,7 @@ final class FencedSender implements AutoCloseable {
     private final ClientRuntime runtime;
     private final ArrayDeque<SinkMessage> waiting = new ArrayDeque<>();
     private long waitingLength;
+    private long maxBatchLength = MAX_BATCH_LENGTH;
     private long batchNumber;
     private long sent;
     private long leaseEndNanos = Long.MIN_VALUE;
@@ -67,7 +68,7 @@ final class FencedSender implements AutoCloseable {
         List<SinkMessage> batch = new ArrayList<>();
         long length = 0;
         while (!waiting.isEmpty()
-                && (batch.isEmpty() || length + waiting.getFirst().length() <= MAX_BATCH_LENGTH)) {
+                && (batch.isEmpty() || length + waiting.getFirst().length() <= maxBatchLength)) {
             length += waiting.getFirst().length();
             batch.add(waiting.removeFirst());
         }
@@ -83,12 +84,23 @@ final class FencedSender implements AutoCloseable {
                 sent += batch.size();
                 return;
             } catch (SinkTarget.Failure failure) {
+                if (failure instanceof SinkTarget.TooLarge && batch.size() > 1) {
+                    takeBackAndHalve(batch);
+                    return;
+                }
                 close();
                 // This ends a runner that was fenced, before it fences its successor in turn.
                 save(run.job().checkpoint(), String.valueOf(failure.getMessage()));
                 run.sleep(Duration.ofMillis(Math.max(pause, failure.retryAfter.toMillis())));
             }
         }
+    }
+
+    private void takeBackAndHalve(List<SinkMessage> batch) {
+        long length = batch.stream().mapToLong(SinkMessage::length).sum();
+        batch.reversed().forEach(waiting::addFirst);
+        waitingLength += length;
+        maxBatchLength = length / 2;
     }
 
     private void attempt(List<SinkMessage> batch) {

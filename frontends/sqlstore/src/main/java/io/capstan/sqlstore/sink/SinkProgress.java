@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /// The state in a sink's checkpoint.
 ///
-/// @param sender the last node that may have sent anything; empty if none has
+/// @param sender the last process that may have sent anything; empty if none has
 /// @param delivered counts messages
 public record SinkProgress(String database, String sender, long delivered, List<Position> tables) {
     public static final Codec<SinkProgress> CODEC =

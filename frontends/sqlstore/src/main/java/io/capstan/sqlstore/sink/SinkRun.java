@@ -26,31 +26,39 @@ final class SinkRun implements AutoCloseable {
     private static final long BEHIND_MILLIS = 3_000;
 
     private final JobNode node;
+    private final String process;
     private final JobRun run;
     private final Consumer<KeyedFeed> requireReadable;
     private final SinkDefinition sink;
     private final SinkProgress start;
-    private final List<TableFollower> tables;
+    private final List<SinkTable> tables;
     private final FencedSender sender;
+    private long takenLength;
     private long flushAtMillis = Long.MIN_VALUE;
     private long checkpointAtMillis = Long.MIN_VALUE;
     private long resolvedAtMillis = Long.MIN_VALUE;
 
-    SinkRun(JobNode node, JobRun run, SinkTarget target, Consumer<KeyedFeed> requireReadable) {
+    SinkRun(
+            JobNode node,
+            String process,
+            JobRun run,
+            SinkTarget target,
+            Consumer<KeyedFeed> requireReadable) {
         this.node = node;
+        this.process = process;
         this.run = run;
         this.requireReadable = requireReadable;
         sink = SinkDefinition.CODEC.decode(run.job().definition());
         start = SinkProgress.of(run.job());
         tables =
                 start.tables().stream()
-                        .map(position -> new TableFollower(node.client(), sink, position))
+                        .map(position -> new SinkTable(node.client(), sink, position))
                         .toList();
         sender = new FencedSender(run, target, node.client().runtime());
     }
 
     void deliver() {
-        if (!start.sender().isEmpty() && !start.sender().equals(node.name()))
+        if (!start.sender().isEmpty() && !start.sender().equals(process))
             sender.outwaitFormerRunner();
         save(run.job().problem());
         resumeTables();
@@ -74,14 +82,17 @@ final class SinkRun implements AutoCloseable {
 
     /// Returns the length of the new messages.
     private long round() {
-        long taken = 0;
-        for (TableFollower table : tables) {
-            long before = sender.waitingLength();
-            if (!table.take(sender::add, requireReadable)) checkpointAtMillis = Long.MIN_VALUE;
-            taken += sender.waitingLength() - before;
-            if (sender.waitingLength() >= FencedSender.MAX_BATCH_LENGTH) flush();
-        }
-        return taken;
+        takenLength = 0;
+        for (SinkTable table : tables)
+            if (!table.take(this::add, requireReadable)) checkpointAtMillis = Long.MIN_VALUE;
+        return takenLength;
+    }
+
+    private void add(SinkMessage message) {
+        if (sender.waitingLength() + message.length() > FencedSender.MAX_BATCH_LENGTH)
+            sender.flush();
+        sender.add(message);
+        takenLength += message.length();
     }
 
     private void flush() {
@@ -117,9 +128,9 @@ final class SinkRun implements AutoCloseable {
         var progress =
                 new SinkProgress(
                         sink.database(),
-                        node.name(),
+                        process,
                         start.delivered() + sender.sent(),
-                        tables.stream().map(TableFollower::position).toList());
+                        tables.stream().map(SinkTable::position).toList());
         sender.save(progress.checkpoint(sink), problem);
     }
 
@@ -130,7 +141,7 @@ final class SinkRun implements AutoCloseable {
     @Override
     public void close() {
         try (sender) {
-            tables.forEach(TableFollower::close);
+            tables.forEach(SinkTable::close);
         }
     }
 }

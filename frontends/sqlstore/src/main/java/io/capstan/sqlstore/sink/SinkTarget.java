@@ -10,7 +10,7 @@ import java.util.Optional;
 /// [#open].
 public interface SinkTarget extends AutoCloseable {
     /// Its message has no credential and no row.
-    final class Failure extends RuntimeException {
+    sealed class Failure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         final Duration retryAfter;
@@ -22,6 +22,15 @@ public interface SinkTarget extends AutoCloseable {
         public Failure(String message, Duration retryAfter) {
             super(message);
             this.retryAfter = retryAfter;
+        }
+    }
+
+    /// The target has taken nothing of the batch, but may take smaller ones.
+    final class TooLarge extends Failure {
+        private static final long serialVersionUID = 1L;
+
+        public TooLarge(String message) {
+            super(message);
         }
     }
 

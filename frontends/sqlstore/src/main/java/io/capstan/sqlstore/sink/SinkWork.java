@@ -18,8 +18,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// Sinks as a kind of standing job.
-public record SinkWork(JobNode node, SinkTarget.Factory targets, KeyedFeed.Rights rights)
-        implements StandingWork {
+public final class SinkWork implements StandingWork {
+    private final JobNode node;
+    private final SinkTarget.Factory targets;
+    private final KeyedFeed.Rights rights;
+
+    /// A node can start again while a webhook still works on its last request.
+    private final String process;
+
+    public SinkWork(JobNode node, SinkTarget.Factory targets, KeyedFeed.Rights rights) {
+        this.node = node;
+        this.targets = targets;
+        this.rights = rights;
+        process = node.name() + " since " + node.client().runtime().wallMillis();
+    }
+
     @Override
     public String kind() {
         return SinkDefinition.KIND;
@@ -64,6 +77,9 @@ public record SinkWork(JobNode node, SinkTarget.Factory targets, KeyedFeed.Right
             if (known == null) {
                 known = begin(job, sink, table, generation, start);
                 start = Optional.of(known.time());
+            } else if (known.generation() != generation && known.stage() != Stage.STOPPED) {
+                // A resync goes by the name, and would stop a table that was renamed.
+                var _ = begin(job, sink, table, generation, Optional.empty());
             }
             positions.add(
                     known.generation() == generation
@@ -97,7 +113,7 @@ public record SinkWork(JobNode node, SinkTarget.Factory targets, KeyedFeed.Right
             long generation,
             Optional<HybridTime> start) {
         try (var follower =
-                new TableFollower(
+                new SinkTable(
                         node.client(),
                         sink,
                         new Position(table, generation, Stage.FOLLOWING, 0, HybridTime.ZERO, ""))) {
@@ -112,6 +128,7 @@ public record SinkWork(JobNode node, SinkTarget.Factory targets, KeyedFeed.Right
         try (var sink =
                 new SinkRun(
                         node,
+                        process,
                         run,
                         targets.of(run.job(), run.secret()),
                         feed -> feed.requireReadable(rights, run.job().owner()))) {

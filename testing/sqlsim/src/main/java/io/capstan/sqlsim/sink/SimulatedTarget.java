@@ -28,9 +28,10 @@ public final class SimulatedTarget implements SimulatedJobs.Kind, KeyedFeed.Righ
     private final Consumer<SinkMark> marks;
     private final Map<Long, Topic> topics = new TreeMap<>();
     private long epoch;
-    private int services;
+
     private double faultChance;
     private boolean isDown;
+    private int maxMessages = Integer.MAX_VALUE;
 
     public SimulatedTarget(
             boolean fences,
@@ -51,22 +52,19 @@ public final class SimulatedTarget implements SimulatedJobs.Kind, KeyedFeed.Righ
         faultChance = chance;
     }
 
+    public void setMaxMessages(int ofBatch) {
+        maxMessages = ofBatch;
+    }
+
     public void setDown(boolean down) {
         isDown = down;
     }
 
     @Override
     public StandingWork on(JobNode node, SimulatedJobs jobs) {
-        // A runner that displaces another must take it for that of another node.
-        var renamed =
-                new JobNode(
-                        "runner " + ++services,
-                        node.client(),
-                        node.threads(),
-                        node.permissions(),
-                        node.keys());
+
         return new SinkWork(
-                renamed, (job, _) -> new Connection(job, node.client().runtime(), jobs), this);
+                node, (job, _) -> new Connection(job, node.client().runtime(), jobs), this);
     }
 
     @Override
@@ -108,6 +106,7 @@ public final class SimulatedTarget implements SimulatedJobs.Kind, KeyedFeed.Righ
         @Override
         public void send(long batchNumber, List<SinkMessage> messages) {
             if (isDown) throw new Failure("the target is down");
+            if (messages.size() > maxMessages) throw new TooLarge("the batch is too large");
             perhapsStall(faultChance / 4);
             if (fences && ownEpoch != epoch) {
                 marks.accept(SinkMark.SINK_FENCED);

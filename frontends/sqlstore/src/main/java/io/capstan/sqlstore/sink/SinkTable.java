@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Follows one table of a sink from feed to feed.
 ///
 /// Invariant: the [#position] is exactly after the messages that it has given out.
-final class TableFollower implements AutoCloseable {
+final class SinkTable implements AutoCloseable {
     /// The job holds the versions, so the feed need not.
     private static final FeedOptions OPTIONS =
             FeedOptions.DEFAULT
@@ -43,7 +43,7 @@ final class TableFollower implements AutoCloseable {
     private HybridTime resolved = HybridTime.ZERO;
     private HybridTime announced = HybridTime.ZERO;
 
-    TableFollower(CapstanClient client, SinkDefinition sink, Position position) {
+    SinkTable(CapstanClient client, SinkDefinition sink, Position position) {
         this.client = client;
         this.sink = sink;
         this.position = position;
@@ -100,9 +100,9 @@ final class TableFollower implements AutoCloseable {
             KeyedFeed.Batch batch = open.take();
             requireReadable.accept(open);
             long nowMillis = client.runtime().wallMillis();
-            for (RowChange change : batch.changes())
-                change.byKeyText()
-                        .forEach(part -> out.accept(SinkMessage.of(topic, part, nowMillis)));
+            batch.changes()
+                    .flatMap(change -> change.byKeyText().stream())
+                    .forEach(part -> out.accept(SinkMessage.of(topic, part, nowMillis)));
             resolved = batch.resolved().orElse(resolved);
             open.restart()
                     .ifPresent(at ->
@@ -120,15 +120,26 @@ final class TableFollower implements AutoCloseable {
         return feed != null;
     }
 
-    /// The feed's advice, after its semicolon, is for other readers.
     private void stopAtGap(CapstanException failure) {
-        if (failure.code().filter(GAPS::contains).isEmpty()) throw failure;
+        ErrorCode code = failure.code().filter(GAPS::contains).orElseThrow(() -> failure);
         end(
                 position()
                         .at(
                                 Stage.STOPPED,
-                                String.valueOf(failure.getMessage())
-                                        .replaceFirst("(; |\\. If|\\. After).*", "")));
+                                reason(code)
+                                        .map(why -> code + ": " + why)
+                                        .orElse(String.valueOf(failure.getMessage()))));
+    }
+
+    /// For the errors whose own messages have advice for other readers.
+    private Optional<String> reason(ErrorCode code) {
+        if (code == ErrorCode.FEED_BEHIND)
+            return Optional.of(
+                    "its changes are no longer kept, after too long a lag, an online copy or a recovery");
+        if (code != ErrorCode.FEED_ENDED) return Optional.empty();
+        return Optional.of(
+                feed().flatMap(KeyedFeed::endReason)
+                        .orElse("it or its database was dropped, renamed, restored or copied"));
     }
 
     private void end(Position next) {
