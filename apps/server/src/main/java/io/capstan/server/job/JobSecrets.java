@@ -3,7 +3,7 @@ package io.capstan.server.job;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.secret.SecretHolder;
 import io.capstan.core.secret.StoredSecret;
-import io.capstan.sqlstore.job.StoredJobs;
+import io.capstan.serving.job.StoredJobs;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

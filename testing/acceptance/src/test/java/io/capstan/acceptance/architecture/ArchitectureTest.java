@@ -75,6 +75,7 @@ class ArchitectureTest {
                             not(
                                     resideInAnyPackage(
                                             "io.capstan.client.net..",
+                                            "io.capstan.serving.job..",
                                             "io.capstan.sql.search.library..",
                                             "io.capstan.checker.io..",
                                             "io.capstan.sim.run..",
@@ -182,6 +183,7 @@ class ArchitectureTest {
                 .that()
                 .resideInAnyPackage(
                         "io.capstan.sqlstore..",
+                        "io.capstan.serving.job..",
                         "io.capstan.saga.engine..",
                         "io.capstan.saga.store..",
                         "io.capstan.backup.job..",

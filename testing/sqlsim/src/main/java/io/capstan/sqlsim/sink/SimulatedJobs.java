@@ -11,9 +11,9 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.secret.SecretKeys;
 import io.capstan.node.control.StandingLeases;
+import io.capstan.serving.job.StandingJobService;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sqlsim.process.SqlProcess;
-import io.capstan.sqlstore.job.StandingJobService;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,4 +1,4 @@
-package io.capstan.sqlstore.job;
+package io.capstan.serving.job;
 
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterJobs;
