@@ -21,6 +21,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +136,16 @@ public final class HostLoop implements CompletionListener, FrameInbox {
         requestTurn();
         if (ended.isDone()) cancelTasks();
         return answer;
+    }
+
+    /// A [#query] without a result.
+    CompletableFuture<?> run(Host host, Consumer<Host> action) {
+        return query(
+                host,
+                its -> {
+                    action.accept(its);
+                    return its;
+                });
     }
 
     @Override

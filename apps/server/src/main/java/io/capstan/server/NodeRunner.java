@@ -5,46 +5,31 @@ import io.capstan.client.net.LocalNode;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.ClusterVersion;
-import io.capstan.core.format.SupportedVersions;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.request.Outcome;
-import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
-import io.capstan.core.request.StandingJobRequests;
 import io.capstan.core.wire.NodeIdentity;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.kernel.port.Disk;
 import io.capstan.kernel.port.Readers;
 import io.capstan.node.actor.HostObserver;
-import io.capstan.node.catalog.JoinCheck;
-import io.capstan.node.catalog.RemovedNodeNotice;
-import io.capstan.node.catalog.RequiredVersion;
 import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.Ports;
-import io.capstan.node.identity.BootstrapProposal;
-import io.capstan.node.identity.ClusterBootstrap;
-import io.capstan.node.identity.Identity;
 import io.capstan.node.identity.InitialCluster;
-import io.capstan.node.recovery.RecoveryMarker;
 import io.capstan.node.version.ProgramVersions;
-import io.capstan.saga.http.JdkHttpCaller;
 import io.capstan.server.admin.AdminHttp;
-import io.capstan.server.admin.PeerHttp;
 import io.capstan.server.bootstrap.BootstrapRunner;
 import io.capstan.server.bootstrap.JoinVerifier;
 import io.capstan.server.diagnostics.DiagnosticPages;
 import io.capstan.server.diagnostics.HistoryRecorder;
-import io.capstan.server.gateway.NodeGateways;
 import io.capstan.server.job.NodeJobs;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.ReaderThreads;
 import io.capstan.server.port.SystemClock;
 import io.capstan.server.port.SystemEntropy;
 import io.capstan.server.port.disk.FileDisk;
-import io.capstan.server.port.disk.TemporaryFolder;
 import io.capstan.server.port.disk.UnsyncedLossDisk;
 import io.capstan.server.port.network.ConnectionLimits;
 import io.capstan.server.port.network.EventLoops;
@@ -57,14 +42,8 @@ import io.capstan.server.port.store.BufferedStore;
 import io.capstan.server.port.store.RocksStore;
 import io.capstan.server.postgres.ClusterSessions;
 import io.capstan.server.postgres.NodeSessions;
-import io.capstan.server.postgres.NodeSql;
-import io.capstan.server.postgres.PeerSessions;
-import io.capstan.server.postgres.SessionPages;
-import io.capstan.server.saga.NodeSagas;
 import io.capstan.server.secret.NodeSecrets;
-import io.capstan.server.secret.SecretService;
 import io.capstan.server.security.NodeSecurity;
-import io.capstan.server.service.NodeService;
 import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.serving.cluster.GatewayKind;
@@ -73,7 +52,6 @@ import io.capstan.storage.log.NodeLog;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -87,7 +65,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 /// One running node: a host with its six ports, its thread, its admin port and its SQL port.
 ///
@@ -104,7 +81,7 @@ public final class NodeRunner implements AutoCloseable {
     private static final long LOG_INTERVAL_NANOS = 5_000_000_000L;
 
     private final NodeSettings settings;
-    private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
+    private final NodeResources resources = new NodeResources();
     private final EventLoops loops;
     private final HostLoop loop;
     private final PeerNetwork network;
@@ -117,17 +94,7 @@ public final class NodeRunner implements AutoCloseable {
     private final Optional<NodeSecurity> security;
     private final NodeSecrets secrets;
     private final NodeSessions openSessions;
-    private final ClusterSessions sqlSessions;
-    private final NodeSagas sagas;
-    private final NodeJobs jobs;
-    private final NodeGateways gateways;
-
-    private final NodeSql sql;
-
-    /// In the order in which they start and drain.
-    private final List<NodeService> services;
-
-    private volatile boolean hasStartedServices;
+    private final NodeServices services;
 
     /// Starts the node. When this returns, the node belongs to a cluster, has recovered and
     /// listens. It may wait for other founding nodes. Throws a [io.capstan.server.port.PortFailure]
@@ -179,46 +146,40 @@ public final class NodeRunner implements AutoCloseable {
         keyFile.ifPresent(secrets::useKeyFile);
         try {
             SystemClock clock = new SystemClock(clockError());
-            telemetry = register(new Telemetry(name(), settings.otlpEndpoint()));
+            telemetry = resources.add(new Telemetry(name(), settings.otlpEndpoint()));
             security =
                     certificates.map(files ->
-                            register(
+                            resources.add(
                                     new NodeSecurity(
                                             files, settings.data(), telemetry, secrets::sealing)));
             openSessions = new NodeSessions(name(), this::id, security.map(NodeSecurity::audit));
-            loops = register(transport.loops(name(), settings.loops()));
+            loops = resources.add(transport.loops(name(), settings.loops()));
             NettyNetwork sockets =
-                    register(
+                    resources.add(
                             new NettyNetwork(
                                     loops, ConnectionLimits.DEFAULT, telemetry, portSecurity()));
             network = new PeerNetwork(sockets, settings);
             loop = new HostLoop(loops.hostLoop(), clock, sockets, telemetry.latestStatus());
             BootstrapRunner bootstrapRunner = new BootstrapRunner();
             FrameInboxSwitch inbox = new FrameInboxSwitch(bootstrapRunner);
-            folder = register(new DataFolder(settings.data()));
+            folder = resources.add(new DataFolder(settings.data()));
             sockets.listen(settings.listen(), inbox);
-            FileDisk files = register(new FileDisk(folder.log(), inbox, telemetry::synced));
+            FileDisk files = resources.add(new FileDisk(folder.log(), inbox, telemetry::synced));
             Disk disk = settings.loseUnsyncedWrites() ? new UnsyncedLossDisk(files) : files;
-            Optional<InitialCluster> initialCluster = bootstrap(disk, bootstrapRunner);
-            Optional<JoinVerifier> joinVerifier = joinVerifier(disk);
+            var bootstrap = new NodeBootstrap(settings, disk, portSecurity());
+            Optional<InitialCluster> initialCluster =
+                    bootstrap.foundOrJoin(bootstrapRunner, network);
+            Optional<JoinVerifier> joinVerifier = bootstrap.joinVerifier(telemetry);
             inbox.switchTo(loop);
             // RocksDB and the node's identity need some space to start, even on a full disk.
             NodeLog.releaseReserve(disk);
             RocksStore rocks =
-                    register(new RocksStore(folder.store(), settings.blockCacheBytes(), inbox));
-            ExecutorService storeWriter =
-                    register(
-                            Executors.newSingleThreadExecutor(
-                                    Thread.ofPlatform()
-                                            .name(BackgroundPriorities.BUFFER_THREAD)
-                                            .daemon()
-                                            .factory()));
-            BufferedStore store = new BufferedStore(rocks, storeWriter);
-            register(store::writeBuffers);
-            storeWriter.execute(BackgroundPriorities::lower);
+                    resources.add(
+                            new RocksStore(folder.store(), settings.blockCacheBytes(), inbox));
+            BufferedStore store = buffered(rocks);
             links = new FaultyNetwork(network, loops, settings.host().address());
             Readers readers =
-                    register(
+                    resources.add(
                             new ReaderThreads(
                                     ScanProgramRunner.INSTANCE,
                                     BackgroundPriorities::lowerThisThread,
@@ -254,13 +215,13 @@ public final class NodeRunner implements AutoCloseable {
                             ports,
                             observer,
                             program,
-                            new StartOptions(joinList(), folder.isCopy(), trustData));
+                            new StartOptions(bootstrap.joinList(), folder.isCopy(), trustData));
 
             sockets.setIdentity(new NodeIdentity(host.cluster(), host.id()));
-            register(telemetry.keepLogIn(settings.data()));
+            resources.add(telemetry.keepLogIn(settings.data()));
             security.ifPresent(secure -> host.restrictClients(secure.access()));
             admin =
-                    register(
+                    resources.add(
                             AdminHttp.serve(
                                     settings.admin(),
                                     this::status,
@@ -270,70 +231,23 @@ public final class NodeRunner implements AutoCloseable {
             metrics.registerConnections("admin", admin, AdminHttp::connections);
             Address advertised = Address.parse(settings.host().address());
             LocalNode local = sockets.listenLocally(advertised, inbox, loop.requestPort(host));
-            sqlSessions =
-                    new ClusterSessions(
-                            local,
-                            security,
-                            settings.sql(),
-                            memory,
-                            new TemporaryFolder(settings.data(), settings.sql().temporaryBytes()),
-                            openSessions,
-                            new PeerSessions(this::status, new PeerHttp(security)),
-                            host.jobLeases(),
-                            settings.host().name());
-            var sqlPort = settings.sql().listener().within(memory);
-            sql = register(new NodeSql(sqlSessions, sqlPort, security, telemetry));
             admin.mountBalance(() -> loop.query(host, Host::balance));
-            admin.mountSessions(new SessionPages(openSessions, security.isPresent())::handle);
-            telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
-            metrics.registerMemory(memory, sqlSessions.memory());
-            metrics.registerSqlStatements(openSessions.statements());
+            services =
+                    new NodeServices(
+                            new NodeServices.Context(
+                                    settings, host, loop, local, memory, security, secrets,
+                                    telemetry),
+                            openSessions,
+                            admin,
+                            resources);
             var history =
-                    register(
+                    resources.add(
                             new HistoryRecorder(
                                     settings.data(),
                                     metrics.newSampler(),
                                     openSessions.statements().slow()));
             diagnostics = new DiagnosticPages(history, openSessions.statements(), security);
             diagnostics.mountOn(admin);
-            sagas =
-                    register(
-                            new NodeSagas(
-                                    name(),
-                                    local,
-                                    new JdkHttpCaller(
-                                            settings.sagaHosts(), settings.quotedKeyHosts()),
-                                    sqlSessions,
-                                    security,
-                                    host.memory(),
-                                    secrets));
-            gateways =
-                    register(
-                            new NodeGateways(
-                                    settings.gateways(), host, local, security, telemetry));
-            jobs =
-                    register(
-                            new NodeJobs(
-                                    name(),
-                                    local,
-                                    host,
-                                    settings.jobDestinations(),
-                                    security,
-                                    secrets));
-            secrets.register(jobs.secrets());
-            host.passServiceRequestsTo(this::answerServiceRequest);
-            var secretService =
-                    register(
-                            new SecretService(
-                                    secrets,
-                                    local,
-                                    host.jobLeases(),
-                                    this::status,
-                                    security,
-                                    telemetry));
-            secretService.mountOn(admin);
-            services = List.of(secretService, jobs, gateways, sql, sagas);
-            services.forEach(service -> service.registerMetrics(metrics));
             joinVerifier.ifPresent(JoinVerifier::verify);
             loop.start(
                     host,
@@ -342,9 +256,23 @@ public final class NodeRunner implements AutoCloseable {
                         rocks.releaseIterators();
                     });
         } catch (Throwable failure) {
-            closeResources();
+            resources.closeAll();
             throw failure;
         }
+    }
+
+    private BufferedStore buffered(RocksStore rocks) {
+        ExecutorService storeWriter =
+                resources.add(
+                        Executors.newSingleThreadExecutor(
+                                Thread.ofPlatform()
+                                        .name(BackgroundPriorities.BUFFER_THREAD)
+                                        .daemon()
+                                        .factory()));
+        BufferedStore store = new BufferedStore(rocks, storeWriter);
+        resources.add(store::writeBuffers);
+        storeWriter.execute(BackgroundPriorities::lower);
+        return store;
     }
 
     /// Waits until the node serves and, if it is new, has joined. Throws [NodeExcluded] if it must
@@ -359,51 +287,27 @@ public final class NodeRunner implements AutoCloseable {
             LockSupport.parkNanos(this, POLL_NANOS);
         }
         folder.markAsOriginal();
-        if (!hasStartedServices) services.forEach(service -> service.start(loops));
-        hasStartedServices = true;
+        services.start(loops);
         admin.markStarted();
         telemetry.logReady();
     }
 
     private void tablesChanged(Collection<TableEntry> tables) {
-        sagas.tablesChanged(tables);
+        services.sagas.tablesChanged(tables);
     }
 
     private void readFinished(long ticket, Result result) {
-        var _ =
-                loop.query(
-                        host,
-                        its -> {
-                            its.readFinished(ticket, result);
-                            return result;
-                        });
-    }
-
-    private void answerServiceRequest(Request request) {
-        Consumer<Outcome> reply =
-                outcome -> {
-                    var _ =
-                            loop.query(
-                                    host,
-                                    its -> {
-                                        its.answer(request.id(), outcome);
-                                        return outcome;
-                                    });
-                };
-        StandingJobRequests.callOf(request.operation())
-                .ifPresentOrElse(
-                        call -> jobs.requested(request, call, reply),
-                        () -> sagas.requested(request, reply));
+        var _ = loop.run(host, its -> its.readFinished(ticket, result));
     }
 
     /// Where the node listens for PostgreSQL clients, once it is ready.
     public InetSocketAddress sqlAddress() {
-        return sql.address();
+        return services.sql.address();
     }
 
     /// Where its gateways listen, once it is ready.
     public SortedMap<GatewayKind, InetSocketAddress> gatewayAddresses() {
-        return gateways.addresses();
+        return services.gateways.addresses();
     }
 
     private Optional<String> waitsFor() {
@@ -426,66 +330,6 @@ public final class NodeRunner implements AutoCloseable {
         return loop.excluded();
     }
 
-    private List<String> joinList() {
-        return settings.bootstrapSource() instanceof BootstrapSource.JoinList(List<String> listed)
-                ? listed
-                : List.of();
-    }
-
-    /// Empty if the folder already has an identity; that one is used.
-    private Optional<InitialCluster> bootstrap(Disk disk, BootstrapRunner bootstrapRunner) {
-        Identity.nameConflict(disk, name())
-                .ifPresent(why -> {
-                    throw new PortFailure(why);
-                });
-        RemovedNodeNotice.readFrom(disk)
-                .ifPresent(why -> {
-                    throw new NodeExcluded(why);
-                });
-        RequiredVersion.refusal(disk, SupportedVersions.OF_THIS_PROGRAM)
-                .ifPresent(why -> {
-                    throw new PortFailure(why);
-                });
-        RecoveryMarker.startRefusal(disk, settings.data().toString())
-                .ifPresent(why -> {
-                    throw new PortFailure(why);
-                });
-        if (Identity.readFrom(disk).isPresent()) return Optional.empty();
-        return switch (settings.bootstrapSource()) {
-            case BootstrapSource.KnownCluster(InitialCluster initialCluster) ->
-                    Optional.of(initialCluster);
-            case BootstrapSource.JoinList(List<String> listed) -> {
-                if (listed.isEmpty())
-                    throw new PortFailure(
-                            "the data folder "
-                                    + settings.data()
-                                    + " is new, so --join must list the founding nodes of the"
-                                    + " cluster;"
-                                    + " for a single-node cluster: --join "
-                                    + settings.host().address());
-                SystemEntropy entropy = new SystemEntropy();
-                BootstrapProposal wanted =
-                        ClusterBootstrap.newProposal(
-                                entropy, name(), settings.host().address(), listed);
-                yield Optional.of(
-                        bootstrapRunner.run(
-                                disk, entropy, network, portSecurity(), wanted, settings::dial));
-            }
-        };
-    }
-
-    /// Checks for a `--join` list that names another cluster than the one the folder belongs to.
-    private Optional<JoinVerifier> joinVerifier(Disk disk) {
-        return JoinCheck.of(disk, name(), settings.host().address(), joinList())
-                .map(check ->
-                        new JoinVerifier(
-                                check,
-                                settings.data().toString(),
-                                portSecurity(),
-                                settings::dial,
-                                telemetry::logForeignJoinAddress));
-    }
-
     private PortSecurity portSecurity() {
         return security.isPresent() ? security.get() : PortSecurity.NONE;
     }
@@ -496,11 +340,6 @@ public final class NodeRunner implements AutoCloseable {
 
     private String name() {
         return settings.host().name();
-    }
-
-    private <T extends AutoCloseable> T register(T resource) {
-        resources.push(resource);
-        return resource;
     }
 
     private void updatePeer(NodeEntry node) {
@@ -522,7 +361,7 @@ public final class NodeRunner implements AutoCloseable {
     }
 
     public NodeJobs jobs() {
-        return jobs;
+        return services.jobs;
     }
 
     public DiagnosticPages diagnostics() {
@@ -530,7 +369,7 @@ public final class NodeRunner implements AutoCloseable {
     }
 
     public ClusterSessions sqlSessions() {
-        return sqlSessions;
+        return services.sqlSessions;
     }
 
     AdminHttp admin() {
@@ -576,16 +415,10 @@ public final class NodeRunner implements AutoCloseable {
     public void drain() {
         admin.markStopping();
         telemetry.logStopping();
-        services.forEach(NodeService::drain);
+        services.drain();
         long until = System.nanoTime() + MAX_DRAIN.toNanos();
         try {
-            loop.query(
-                            host,
-                            draining -> {
-                                draining.drain();
-                                return draining;
-                            })
-                    .get(MAX_DRAIN.toMillis(), TimeUnit.MILLISECONDS);
+            loop.run(host, Host::drain).get(MAX_DRAIN.toMillis(), TimeUnit.MILLISECONDS);
             while (!isDrained(until) && System.nanoTime() < until)
                 LockSupport.parkNanos(this, POLL_NANOS);
         } catch (InterruptedException e) {
@@ -608,33 +441,18 @@ public final class NodeRunner implements AutoCloseable {
     @Override
     public void close() {
         stopLoop();
-        closeResources();
+        resources.closeAll();
     }
 
     /// Like [#close], which must still follow.
     void closeExceptAdminPort() {
         stopLoop();
-        List<AutoCloseable> kept = List.of(admin, telemetry);
-        resources.removeAll(kept);
-        closeResources();
-        resources.addAll(kept);
+        resources.closeExcept(List.of(admin, telemetry));
     }
 
     private void stopLoop() {
-        services.forEach(NodeService::drain);
+        services.drain();
         if (!loop.ended().isDone()) loop.stop();
         loop.ended().exceptionally(_ -> null).join();
-    }
-
-    private void closeResources() {
-        while (!resources.isEmpty()) {
-            AutoCloseable next = resources.pop();
-            try {
-                next.close();
-            } catch (Exception e) {
-                System.getLogger("capstan.node")
-                        .log(System.Logger.Level.WARNING, "cannot close {0}: {1}", next, e);
-            }
-        }
     }
 }
