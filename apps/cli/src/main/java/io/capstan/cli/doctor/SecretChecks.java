@@ -32,6 +32,10 @@ final class SecretChecks {
             findings.add(
                     CheckResult.pass(
                             SUBJECT, "the cluster's secrets are encrypted with its newest key"));
+        cluster.get()
+                .onceClear()
+                .map(text -> CheckResult.warn(SUBJECT, text, SecretsReport.HOW_TO_REPLACE))
+                .ifPresent(findings::add);
         return findings;
     }
 

@@ -135,6 +135,9 @@ public final class SecretsCommand {
         problems.forEach(terminal.out()::println);
         if (problems.isEmpty())
             terminal.out().println("all secrets are encrypted with the newest key");
+        report.onceClear()
+                .map(text -> text + "; " + SecretsReport.HOW_TO_REPLACE)
+                .ifPresent(terminal.out()::println);
     }
 
     private static String orNone(String keys) {

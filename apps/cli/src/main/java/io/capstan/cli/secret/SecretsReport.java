@@ -6,6 +6,7 @@ import io.capstan.core.secret.SecretKeys;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.secret.KeyReport;
 import io.capstan.server.secret.SecretCounts;
+import io.capstan.server.telemetry.LogLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 /// @param stored empty if no node could count them
 public record SecretsReport(
         SortedMap<String, Optional<KeyReport>> nodes, Optional<SecretCounts> stored) {
+    public static final String HOW_TO_REPLACE =
+            "replace access keys ('capstan user key create', then 'revoke') and the passwords and tokens of sinks, backups and sagas; see docs/operate/encryption.md";
+
     public static SecretsReport of(AdminClient pages, ClusterReport cluster) {
         SortedMap<String, Optional<KeyReport>> nodes = new TreeMap<>();
         for (ClusterReport.Node node : cluster.nodes())
@@ -81,6 +85,20 @@ public record SecretsReport(
         });
         if (failures().isEmpty()) progress().ifPresent(warnings::add);
         return warnings;
+    }
+
+    /// The secrets that are older than the key file. Encrypting them has not made them safe.
+    public Optional<String> onceClear() {
+        return stored.filter(counts -> counts.onceClear() > 0)
+                .map(counts -> {
+                    String names = LogLine.printable(String.join(", ", counts.onceClearNames()));
+                    String more = counts.onceClear() > counts.onceClearNames().size() ? ", …" : "";
+                    return "older files and backups may still have the clear text of "
+                            + (counts.onceClear() == 1
+                                    ? "1 secret"
+                                    : counts.onceClear() + " secrets")
+                            + (names.isEmpty() ? "" : " (" + names + more + ")");
+                });
     }
 
     private Optional<String> progress() {

@@ -1,6 +1,5 @@
 package io.capstan.server.diagnostics;
 
-import io.capstan.core.access.Grant;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.json.JsonObject;
 import io.capstan.server.admin.AdminHttp;
@@ -79,12 +78,7 @@ public final class DiagnosticPages {
     }
 
     public boolean isAdministrator(Caller viewer) {
-        return security.isEmpty()
-                || security.get()
-                        .roles()
-                        .permissions(viewer.user())
-                        .filter(held -> held.include(Grant.EVERYTHING))
-                        .isPresent();
+        return security.map(secure -> secure.isAdministrator(viewer)).orElse(true);
     }
 
     public void mountOn(AdminHttp admin) {

@@ -33,6 +33,10 @@ public final class NodeSecrets implements Supplier<SecretKeys> {
     private final ClusterVersion version;
     private final List<SecretPages> stores = new CopyOnWriteArrayList<>();
     private Optional<Path> file = Optional.empty();
+
+    /// The keys of a file that was overwritten while it sealed. They may exist nowhere else.
+    private SecretKeys overwritten = SecretKeys.NONE;
+
     private volatile State state = new State(SecretKeys.NONE, false);
     private volatile String problem = "";
 
@@ -83,13 +87,27 @@ public final class NodeSecrets implements Supplier<SecretKeys> {
     /// A file that cannot be used never replaces the keys in use.
     synchronized void reload() {
         try {
-            file.map(path -> KeyFile.readOutside(path, data)).ifPresent(this::load);
-            problem = "";
+            file.map(path -> KeyFile.readOutside(path, data)).ifPresent(this::follow);
         } catch (PortFailure unusable) {
             problem =
                     "the node keeps its earlier keys, but could not start again: "
                             + unusable.getMessage();
         }
+    }
+
+    private void follow(SecretKeys inFile) {
+        if (!inFile.ids().contains(state.keys.sealingId()) && state.keys.refusal().isEmpty())
+            overwritten = state.keys.upToSealingKey();
+        load(inFile.after(overwritten));
+        List<String> gone =
+                overwritten.ids().stream().filter(id -> !inFile.ids().contains(id)).toList();
+        if (gone.isEmpty()) overwritten = SecretKeys.NONE;
+        problem =
+                gone.isEmpty()
+                        ? ""
+                        : "the key file no longer has key "
+                                + String.join(", ", gone)
+                                + ", which the node keeps until it stops; put it back as the first line, because secrets and backups may need it";
     }
 
     private void load(SecretKeys loaded) {

@@ -8,32 +8,52 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// How many secrets the cluster stores, by the ids of their keys. The empty id means clear text.
-public record SecretCounts(SortedMap<String, Long> byKey) {
+///
+/// @param onceClear how many were stored in clear text before they were sealed
+/// @param onceClearNames the first of those by name
+public record SecretCounts(
+        SortedMap<String, Long> byKey, long onceClear, List<String> onceClearNames) {
     public static final String PATH = "/secrets/stored";
+    private static final int MAX_NAMES = 10;
 
     /// Throws [io.capstan.json.MalformedJson].
     public static SecretCounts parse(String json) {
         SortedMap<String, Long> byKey = new TreeMap<>();
-        for (Map<String, Object> each : JsonFields.objects(JsonFields.fields(json), "stored"))
+        Map<String, Object> page = JsonFields.fields(json);
+        for (Map<String, Object> each : JsonFields.objects(page, "stored"))
             byKey.put(JsonFields.text(each, "key"), JsonFields.number(each, "secrets"));
-        return new SecretCounts(byKey);
+        return new SecretCounts(
+                byKey,
+                JsonFields.number(page, "once_clear"),
+                JsonFields.texts(page, "once_clear_names"));
     }
 
     static SecretCounts of(List<SecretPages> stores) {
         SortedMap<String, Long> byKey = new TreeMap<>();
+        long onceClear = 0;
+        var names = new TreeSet<String>();
         for (SecretPages store : stores) {
             Bytes cursor = Bytes.EMPTY;
             do {
                 SecretPages.Page page = store.page(cursor);
-                page.secrets()
-                        .values()
-                        .forEach(secret -> byKey.merge(secret.keyId(), 1L, Long::sum));
+                for (var secret : page.secrets().entrySet()) {
+                    byKey.merge(secret.getValue().keyId(), 1L, Long::sum);
+                    if (!secret.getValue().wasClear()) continue;
+                    onceClear++;
+                    names.add(secret.getKey());
+                    if (names.size() > MAX_NAMES) names.removeLast();
+                }
                 cursor = page.next();
             } while (!cursor.isEmpty());
         }
-        return new SecretCounts(byKey);
+        return new SecretCounts(byKey, onceClear, List.copyOf(names));
+    }
+
+    SecretCounts withoutNames() {
+        return new SecretCounts(byKey, onceClear, List.of());
     }
 
     public JsonObject json() {
@@ -44,6 +64,8 @@ public record SecretCounts(SortedMap<String, Long> byKey) {
                         each ->
                                 new JsonObject()
                                         .put("key", each.getKey())
-                                        .put("secrets", each.getValue()));
+                                        .put("secrets", each.getValue()))
+                .put("once_clear", onceClear)
+                .put("once_clear_names", onceClearNames);
     }
 }

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -58,7 +59,7 @@ public final class SecretService implements NodeService {
     private final BackgroundJob job;
     private final Thread checker =
             Thread.ofVirtual().name("capstan-secrets").unstarted(this::keepChecking);
-    private CompletableFuture<AdminResponse> counting =
+    private CompletableFuture<SecretCounts> counting =
             CompletableFuture.failedFuture(new CancellationException());
     private volatile long resealAtNanos = System.nanoTime();
     private volatile boolean stopped;
@@ -183,28 +184,38 @@ public final class SecretService implements NodeService {
                 _ ->
                         CompletableFuture.completedStage(
                                 AdminResponse.json(secrets.report().json().toString())));
-        admin.mount(SecretCounts.PATH, _ -> counts());
+        admin.mount(SecretCounts.PATH, query -> countsFor(query.caller()));
+    }
+
+    /// The ids of sagas are data, so only administrators see names.
+    private CompletionStage<AdminResponse> countsFor(Caller viewer) {
+        boolean seesNames = security.map(secure -> secure.isAdministrator(viewer)).orElse(true);
+        return counts().thenApply(counts -> seesNames ? counts : counts.withoutNames())
+                .thenApply(counts -> AdminResponse.json(counts.json().toString()))
+                .exceptionally(SecretService::unavailable);
+    }
+
+    private static AdminResponse unavailable(Throwable thrown) {
+        if (!(thrown.getCause() instanceof CapstanException failure))
+            throw new CompletionException(thrown);
+        return AdminResponse.error(
+                AdminResponse.UNAVAILABLE,
+                failure.code().orElse(ErrorCode.NO_ANSWER),
+                String.valueOf(failure.getMessage()));
     }
 
     /// Clients that ask at the same time share one answer.
-    private synchronized CompletionStage<AdminResponse> counts() {
+    private synchronized CompletionStage<SecretCounts> counts() {
         if (counting.isDone())
             counting = CompletableFuture.supplyAsync(this::count, Thread::startVirtualThread);
-        return counting.copy();
+        return counting;
     }
 
-    private AdminResponse count() {
-        try {
-            SecretCounts counts = SecretCounts.of(secrets.stores());
-            if (!counts.byKey().keySet().stream().allMatch(secrets.get().sealingId()::equals))
-                resealAtNanos = System.nanoTime();
-            return AdminResponse.json(counts.json().toString());
-        } catch (CapstanException failure) {
-            return AdminResponse.error(
-                    AdminResponse.UNAVAILABLE,
-                    failure.code().orElse(ErrorCode.NO_ANSWER),
-                    String.valueOf(failure.getMessage()));
-        }
+    private SecretCounts count() {
+        SecretCounts counts = SecretCounts.of(secrets.stores());
+        if (!counts.byKey().keySet().stream().allMatch(secrets.get().sealingId()::equals))
+            resealAtNanos = System.nanoTime();
+        return counts;
     }
 
     @Override

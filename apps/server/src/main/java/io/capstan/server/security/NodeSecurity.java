@@ -1,5 +1,6 @@
 package io.capstan.server.security;
 
+import io.capstan.core.access.Grant;
 import io.capstan.node.control.AccessKeySealing;
 import io.capstan.server.port.network.PortSecurity;
 import io.capstan.server.telemetry.Telemetry;
@@ -38,6 +39,12 @@ public final class NodeSecurity implements PortSecurity, AutoCloseable {
 
     public RoleCache roles() {
         return roles;
+    }
+
+    public boolean isAdministrator(Caller caller) {
+        return roles.permissions(caller.user())
+                .filter(held -> held.include(Grant.EVERYTHING))
+                .isPresent();
     }
 
     public AuditLog audit() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
+import io.capstan.core.secret.StoredSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,6 +72,25 @@ class NodeSecretsTest {
 
         node.compareWith(List.of(same, stranger), true);
         assertThat(node.get().seal("a", Bytes.EMPTY).isSealed()).isTrue();
+    }
+
+    @Test
+    void secretsOutliveAFileThatIsOverwrittenWithANewKey() throws IOException {
+        String first = KeyFile.create(file());
+        NodeSecrets node = node();
+        StoredSecret stored = node.get().seal("a", Bytes.EMPTY);
+        String oldFile = Files.readString(file());
+        Files.delete(file());
+        String second = KeyFile.create(file());
+        node.reload();
+        node.compareWith(List.of(), true);
+        node.reload();
+        assertThat(node.get().resealed("a", stored).map(StoredSecret::keyId)).contains(second);
+        assertThat(node.report().problem()).contains("no longer has key " + first);
+
+        Files.writeString(file(), oldFile + Files.readString(file()));
+        node.reload();
+        assertThat(node.report().problem()).isEmpty();
     }
 
     @Test

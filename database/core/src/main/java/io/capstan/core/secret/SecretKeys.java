@@ -37,6 +37,17 @@ public final class SecretKeys {
         return new SecretKeys(keys, id, Optional.empty());
     }
 
+    /// Without the newer keys, which do not seal yet.
+    public SecretKeys upToSealingKey() {
+        return new SecretKeys(keys.subList(0, ids().indexOf(sealingId) + 1), sealingId, refusal);
+    }
+
+    /// These keys, after those that only `earlier` has.
+    public SecretKeys after(SecretKeys earlier) {
+        Stream<SealingKey> lacking = earlier.keys.stream().filter(key -> find(key.id()).isEmpty());
+        return new SecretKeys(Stream.concat(lacking, keys.stream()).toList(), sealingId, refusal);
+    }
+
     /// The same keys, but [#seal] throws [SecretUnavailable] with this reason.
     public SecretKeys refusingToSeal(String why) {
         return new SecretKeys(keys, sealingId, Optional.of(why));
@@ -83,10 +94,11 @@ public final class SecretKeys {
 
     /// The secret under the sealing key. Empty if it [#isCurrent], or cannot be opened.
     public Optional<StoredSecret> resealed(String name, StoredSecret stored) {
+        if (isCurrent(stored)) return Optional.empty();
         try {
-            return isCurrent(stored)
-                    ? Optional.empty()
-                    : Optional.of(seal(name, open(name, stored)));
+            Bytes content = seal(name, open(name, stored)).content();
+            return Optional.of(
+                    new StoredSecret(sealingId, content, stored.wasClear() || !stored.isSealed()));
         } catch (SecretUnavailable unavailable) {
             return Optional.empty();
         }

@@ -35,6 +35,19 @@ class SecretKeysTest {
     }
 
     @Test
+    void aSecretRemembersThatItWasStoredInClearText() {
+        StoredSecret late =
+                SecretKeys.of(OLD).resealed("a", StoredSecret.clear(TOKEN)).orElseThrow();
+        assertThat(late.encode().hex()).isEqualTo("02" + SEALED.encode().hex().substring(2));
+        SecretKeys rotated = SecretKeys.of(OLD, NEW);
+        assertThat(
+                        rotated.resealed("a", StoredSecret.decode(late.encode()))
+                                .map(StoredSecret::wasClear))
+                .contains(true);
+        assertThat(rotated.resealed("a", SEALED).map(StoredSecret::wasClear)).contains(false);
+    }
+
+    @Test
     void aMissingKeyIsNamed() {
         assertThatThrownBy(() -> SecretKeys.NONE.open("a", SEALED))
                 .hasMessageContainingAll(SEALED.keyId(), "no key file");

@@ -4,9 +4,11 @@ import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.secret.AccessKey;
 import io.capstan.core.secret.SecretKeys;
+import io.capstan.core.secret.StoredSecret;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /// Encrypts access keys within a change of roles, before that reaches a log. The change is
@@ -27,9 +29,16 @@ public record AccessKeySealing(SecretKeys keys, boolean includesOld) {
                     key -> keys.seal(key.secretName(), keys.open(key.secretName(), key.stored())));
         List<RoleChange> changes = new ArrayList<>();
         for (AccessKey key : includesOld ? all : added)
-            keys.resealed(key.secretName(), key.stored())
+            sealed(key, added.contains(key))
                     .ifPresent(sealed ->
                             changes.add(new AccessKey(key.id(), key.user(), sealed).creation()));
         return changes;
+    }
+
+    /// A new key arrives in clear text, but was never stored so.
+    private Optional<StoredSecret> sealed(AccessKey key, boolean isNew) {
+        return isNew && !key.stored().isSealed() && !keys.isEmpty()
+                ? Optional.of(keys.seal(key.secretName(), key.stored().content()))
+                : keys.resealed(key.secretName(), key.stored());
     }
 }

@@ -4,6 +4,7 @@ import static io.capstan.acceptance.Retries.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.cli.status.AdminClient;
 import io.capstan.client.saga.KeyOperation;
 import io.capstan.client.saga.SagaAction;
 import io.capstan.client.saga.SagaDefinition;
@@ -11,12 +12,14 @@ import io.capstan.client.saga.SagaState;
 import io.capstan.client.saga.SagaStep;
 import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.request.Row;
 import io.capstan.core.secret.AccessKey;
 import io.capstan.core.secret.SecretKeys;
 import io.capstan.core.time.HybridTime;
 import io.capstan.server.secret.KeyFile;
+import io.capstan.server.secret.SecretCounts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -101,6 +105,16 @@ abstract class SecretCases {
 
         cluster.root.changeRoles(List.of(saved.creation()));
         assertThat(key("NEW").secret(KeyFile.read(file))).isEqualTo(CANARY);
+        assertThat(cluster.run("secrets status").text())
+                .contains("may still have the clear text", "access key OLD")
+                .doesNotContain("NEW");
+        var monitor =
+                new AdminClient(
+                        Duration.ofMinutes(1),
+                        Optional.of(cluster.user("auditor", Grant.MONITORING)));
+        assertThat(monitor.get(cluster.admin(), SecretCounts.PATH).orElseThrow().body())
+                .contains("once_clear")
+                .doesNotContain("OLD");
     }
 
     @Test
