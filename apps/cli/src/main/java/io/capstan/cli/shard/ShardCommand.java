@@ -13,6 +13,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.server.health.ClusterReport;
+import io.capstan.sqlstore.SqlKeyNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -75,9 +76,11 @@ public final class ShardCommand implements Runnable {
                 (client, catalog, lines) -> {
                     Optional<ClusterReport> report = StatusQuery.of(server);
                     List<ShardDescriptor> shards = shards(catalog, table);
+                    SqlKeyNames sqlNames = SqlKeyNames.of(client);
                     lines.of(
                                     shards,
                                     shard -> leader(report, shard),
+                                    shard -> sqlNames.contentOf(lines.table(shard), shard),
                                     statistics(client, shards),
                                     json)
                             .forEach(terminal.out()::println);

@@ -13,6 +13,7 @@ import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.json.JsonObject;
+import io.capstan.server.telemetry.LogLine;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,15 +51,21 @@ public final class ShardFormatter {
     public List<String> of(
             List<ShardDescriptor> shards,
             Function<ShardDescriptor, String> leader,
+            Function<ShardDescriptor, String> sqlContent,
             ClusterStatistics statistics,
             boolean json) {
         if (json)
             return shards.stream()
-                    .map(s ->
-                            Usage.of(statistics.shard(s))
-                                    .addTo(json(s, leaderText(s, leader)))
-                                    .toString())
+                    .map(shard -> {
+                        JsonObject line =
+                                Usage.of(statistics.shard(shard))
+                                        .addTo(json(shard, leaderText(shard, leader)));
+                        String content = sqlContent.apply(shard);
+                        return (content.isEmpty() ? line : line.put("sql_content", content))
+                                .toString();
+                    })
                     .toList();
+        boolean hasSql = shards.stream().anyMatch(shard -> !sqlContent.apply(shard).isEmpty());
         TextTable rows =
                 new TextTable(
                         "SHARD",
@@ -69,7 +76,8 @@ public final class ShardFormatter {
                         "REPLICAS",
                         "SIZE",
                         "READS/S",
-                        "WRITES/S");
+                        "WRITES/S",
+                        hasSql ? "HOLDS" : "");
         for (ShardDescriptor shard : shards) {
             Usage usage = Usage.of(statistics.shard(shard));
             rows.row(
@@ -81,7 +89,8 @@ public final class ShardFormatter {
                     replicas(shard),
                     usage.size(),
                     usage.reads(),
-                    usage.writes());
+                    usage.writes(),
+                    LogLine.printable(sqlContent.apply(shard)));
         }
         return rows.lines();
     }

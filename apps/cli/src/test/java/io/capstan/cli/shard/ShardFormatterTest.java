@@ -33,12 +33,14 @@ class ShardFormatterTest {
                     List.of(new Member(REPLICA, new NodeId(1))),
                     Configuration.ofVoters(List.of(REPLICA)));
 
-    private static String line(Map<String, String> policy, boolean json) {
+    private String content = "";
+
+    private String line(Map<String, String> policy, boolean json) {
         TableEntry table =
                 new TableEntry(
                         TABLE, "carts", PolicyOptions.parse(new TreeMap<>(policy)).orElseThrow());
         return new ShardFormatter(List.of(table), List.of())
-                .of(List.of(SHARD), _ -> "none", ClusterStatistics.UNKNOWN, json)
+                .of(List.of(SHARD), _ -> "none", _ -> content, ClusterStatistics.UNKNOWN, json)
                 .getLast();
     }
 
@@ -47,6 +49,13 @@ class ShardFormatterTest {
         Map<String, String> quorum = Map.of("replication", "quorum", "conflict", "lww");
         assertThat(line(quorum, false)).matches("s2 +carts +\\.\\. +- +1 +n1 +\\? +\\? +\\?");
         assertThat(line(quorum, true)).contains("\"leader\":\"-\"");
+    }
+
+    @Test
+    void sqlNamesFollowTheColumnsThatScriptsRead() {
+        content = "shop/public/a\nb";
+        assertThat(line(Map.of(), false)).matches("s2 +carts .*\\? +shop/public/a\\\\nb");
+        assertThat(line(Map.of(), true)).contains("\"table\":\"carts\"", "\"sql_content\":\"shop/");
     }
 
     @Test

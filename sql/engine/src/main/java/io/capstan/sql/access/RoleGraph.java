@@ -31,6 +31,7 @@ public record RoleGraph(Roles roles, String firstName) {
     public static final String READ_ALL_STATS = "pg_read_all_stats";
     public static final String SIGNAL_BACKEND = "pg_signal_backend";
     public static final int FIRST_OID = 10;
+    private static final int FIRST_DERIVED_OID = 1 << 30;
 
     /// Followed by a predefined role: the attribute of its members.
     static final String MEMBER_OF = "member of ";
@@ -94,7 +95,11 @@ public record RoleGraph(Roles roles, String firstName) {
         // Unlike `hashCode`, FNV-1a does not give names such as `user1a` and `user2B` the same
         // number.
         int hash = role.chars().reduce(0x811c9dc5, (sum, letter) -> (sum ^ letter) * 0x01000193);
-        return (hash & Integer.MAX_VALUE) | 1 << 30;
+        return (hash & Integer.MAX_VALUE) | FIRST_DERIVED_OID;
+    }
+
+    public static boolean isDerived(long oid) {
+        return oid >= FIRST_DERIVED_OID;
     }
 
     public Optional<String> withOid(long oid) {

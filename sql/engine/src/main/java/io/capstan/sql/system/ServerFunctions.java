@@ -51,7 +51,9 @@ final class ServerFunctions {
     }
 
     private static String userName(Arguments a) {
-        return RoleTables.nameOf(a.context().service(SystemSession.class), a.int8(0))
+        SystemSession session = a.context().service(SystemSession.class);
+        return RoleTables.nameOf(session, a.int8(0))
+                .or(() -> StatementViews.userWithoutRole(session, a.int8(0)))
                 .orElse("unknown (OID=" + a.int8(0) + ")");
     }
 

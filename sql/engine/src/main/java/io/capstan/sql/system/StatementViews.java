@@ -7,6 +7,7 @@ import static io.capstan.sql.type.SqlType.OID;
 import static io.capstan.sql.type.SqlType.TEXT;
 import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 
+import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.activity.StatementKey;
 import io.capstan.sql.activity.StatementReport;
@@ -17,6 +18,7 @@ import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -117,6 +119,15 @@ final class StatementViews {
         return reader.clusterActivity().statements().statements().stream()
                 .map(totals ->
                         new Row(totals, reader.access().seesActivityOf(totals.key().user())));
+    }
+
+    /// An insecure cluster lets any name log in, and `pg_roles` does not list such users.
+    static Optional<String> userWithoutRole(SystemSession reader, long oid) {
+        if (reader.isSecure() || !RoleGraph.isDerived(oid)) return Optional.empty();
+        return reader.clusterActivity().statements().statements().stream()
+                .map(totals -> totals.key().user())
+                .filter(user -> RoleGraph.oid(user) == oid)
+                .findFirst();
     }
 
     private static boolean isAdministrator(SystemSession session) {

@@ -50,6 +50,17 @@ class StatementTotalsTest {
     }
 
     @Test
+    void aUserWithoutARoleHasAName() {
+        db.execute("create role shop superuser; set session authorization shop");
+        db.execute("table t");
+        db.execute("reset session authorization; drop role shop");
+        assertThat(
+                        db.rows(
+                                "select pg_get_userbyid(userid) from pg_stat_statements where query = 'table t'"))
+                .containsExactly("shop");
+    }
+
+    @Test
     void timesAreThoseOfTheRuns() {
         db.execute("select pg_sleep(0.02); select pg_sleep(0)");
         assertThat(

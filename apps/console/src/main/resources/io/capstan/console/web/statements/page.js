@@ -10,9 +10,9 @@ const MAX_ROWS = 50;
 
 /** It leaves out the queries of the console's own pages, and the EXPLAINs with which sagas check their steps. */
 const statements = order => `
-  SELECT /* console */ query, datname, rolname, calls, rows, total_exec_time, mean_exec_time, max_exec_time,
+  SELECT /* console */ query, datname, pg_get_userbyid(userid) AS rolname, calls, rows, total_exec_time, mean_exec_time, max_exec_time,
     total_exec_time / nullif(sum(total_exec_time) OVER (), 0) AS share
-  FROM pg_stat_statements LEFT JOIN pg_database d ON d.oid = dbid LEFT JOIN pg_roles r ON r.oid = userid
+  FROM pg_stat_statements LEFT JOIN pg_database d ON d.oid = dbid
   WHERE query NOT LIKE 'SELECT /* console */%' AND (query NOT LIKE 'EXPLAIN %' OR query ILIKE '%ANALYZE%')
   ORDER BY ${order} DESC LIMIT ${MAX_ROWS}`;
 
