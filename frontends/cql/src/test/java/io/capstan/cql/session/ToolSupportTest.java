@@ -6,6 +6,7 @@ import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.protocol.Frame;
 import io.capstan.sim.gateway.GatewayCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -69,6 +70,20 @@ class ToolSupportTest {
                         wide ->
                                 assertThat(wide)
                                         .startsWith("Unlogged batch covering 11 partitions"));
+    }
+
+    @Test
+    void unusualSpellingsOfCompactionValuesStayAccepted() {
+        for (String option :
+                List.of(
+                        "'bucket_low': '0.5f'",
+                        "'bucket_low': '-1'",
+                        "'bucket_high': ' 1.5'",
+                        "'compaction_window_unit': 'days'"))
+            client.run(
+                    "ALTER TABLE k.t WITH compaction = {'class': 'TimeWindowCompactionStrategy', "
+                            + option
+                            + "}");
     }
 
     @Test

@@ -114,10 +114,6 @@ public final class UpdateParser extends OperandParser {
         if (arguments.size() != 2) return wrongCount(name, arguments);
         if (name.equals("if_not_exists"))
             return new Operand.IfNotExists(requirePath(name, arguments.get(0)), arguments.get(1));
-        if (arguments.stream().anyMatch(Operand.ListAppend.class::isInstance))
-            return faulty(
-                    "The function is not allowed to be used this way in an expression; function: "
-                            + name);
         arguments.forEach(each -> requireType(name, each, type -> type == ValueType.L));
         return new Operand.ListAppend(arguments.get(0), arguments.get(1));
     }
