@@ -63,7 +63,14 @@ final class Redaction {
 
     private static final String STACK = "error.stack";
     private static final Pattern FRAME =
-            Pattern.compile("\tat [\\w.$/@<>-]+\\(\\w+\\.java:\\d+\\)");
+            Pattern.compile("\\s+at [\\w.$/@<>-]+\\(\\w+\\.java:\\d+\\)");
+
+    /// What `journalctl` and syslog put before a line.
+    private static final Pattern JOURNAL_PREFIX =
+            Pattern.compile("^(?:\\S+ +){2,4}[\\w.-]+\\[\\d+]: ");
+
+    private static final Pattern TIME_AND_LEVEL =
+            Pattern.compile("\\d\\d:\\d\\d:\\d\\d\\.\\d{3} (WARN|ERROR) ");
     private static final Pattern THROWN =
             Pattern.compile(
                     "(Caused by: |Exception in thread \"[\\w-]*\" )?(java|io|org)\\.[\\w.]+\\.[A-Z][\\w$]+(?=:|$)");
@@ -85,15 +92,18 @@ final class Redaction {
                 : "";
     }
 
-    /// A line of a node's standard error. Unless it is JSON, only the parts of a stack trace stay.
-    static Optional<String> outputLine(String line) {
+    /// A line of a node's standard error. Unless it is JSON, only the parts of a stack trace and
+    /// the times of warnings stay.
+    static Optional<String> outputLine(String written) {
+        String line = JOURNAL_PREFIX.matcher(written).replaceFirst("");
         try {
             if (JsonText.parse(line) instanceof Json.Obj json && json.get("severity_text") != null)
                 return Optional.of(logLine(json));
         } catch (MalformedJson _) {
             // It is plain text.
         }
-        return stackLine(line);
+        Matcher warning = TIME_AND_LEVEL.matcher(line);
+        return warning.lookingAt() ? Optional.of(warning.group() + LEFT_OUT) : stackLine(line);
     }
 
     private static Optional<String> stackLine(String line) {

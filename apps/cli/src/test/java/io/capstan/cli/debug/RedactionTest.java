@@ -40,6 +40,15 @@ class RedactionTest {
     }
 
     @Test
+    void theJournalsLinesKeepTheirTimesAndFrames() {
+        String prefix = "Dec 30 02:10:11 db-1 capstan[812]: ";
+        String frame = "        at io.capstan.node.Host.turn(Host.java:7)";
+        assertThat(Redaction.outputLine(prefix + frame)).contains(frame);
+        assertThat(Redaction.outputLine(prefix + "02:10:11.042 ERROR n1  canary"))
+                .contains("02:10:11.042 ERROR (left out)");
+    }
+
+    @Test
     void aStackTraceKeepsItsTypesAndFrames() {
         var stack = new StringWriter();
         new IllegalStateException("canary\n\tat canary", new IOException("canary"))
