@@ -2,7 +2,7 @@
 # A sink delivers pgbench's tables to a real Kafka broker, over TLS and SASL. Meanwhile its node is killed, its next node is
 # frozen and comes back as a former runner, the broker is killed for longer than version_age, shards split, a table is truncated,
 # and all nodes are killed. Each change must follow the one before it, and replaying the topics must give the tables.
-# Then a large row, a wrong password, and brokers that the nodes do not allow.
+# Then a large row and its deletion, a wrong password, and brokers that the nodes do not allow.
 # The last line is `N passed, N failed[, N skipped]`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
@@ -103,10 +103,14 @@ compare_topics "${tables[@]}"
 check_balances "$url"
 
 sink alter bank "${secure[@]}" --sasl PLAIN --secret-file "$work/password"
-query "$url" "insert into notes values (0, repeat('\"', 900000))"
-await_sink 1 'blocked.*max.message.bytes'
-topics set bank.public.notes max.message.bytes 4000000
-compare_topics notes
+for statement in "insert into notes values (0, repeat('\"', 900000))" 'delete from notes where id = 0'; do
+    topics set bank.public.notes max.message.bytes 1000000
+    sleep 1
+    query "$url" "$statement"
+    await_sink 1 'blocked.*max.message.bytes'
+    topics set bank.public.notes max.message.bytes 4000000
+    compare_topics notes
+done
 
 echo wrong >"$work/password"
 refused 'Authentication failed' guessing "${secure[@]}" --sasl SCRAM-SHA-512 --secret-file "$work/password"

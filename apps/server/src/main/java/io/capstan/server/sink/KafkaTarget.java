@@ -35,11 +35,17 @@ final class KafkaTarget implements SinkTarget {
     /// A larger record is refused. It leaves room for the largest row, twice and escaped.
     private static final int MAX_RECORD_BYTES = 64 << 20;
 
+    /// The client splits a batch that the broker finds too large, but never parts a large record
+    /// from a tiny one such as its tombstone: it tries until the commit times out. So after a
+    /// failure, values with more characters than this travel alone.
+    private static final int MAX_SHARING_LENGTH = 8 << 10;
+
     private final SinkConnection to;
     private final Optional<SSLContext> tls;
     private final Destinations allowed;
     private final String id;
     private @Nullable KafkaProducer<String, @Nullable String> producer;
+    private boolean isRepeating;
     private volatile @Nullable String forbiddenBroker;
     private volatile @Nullable String refusedRecord;
 
@@ -87,6 +93,7 @@ final class KafkaTarget implements SinkTarget {
         settings.put("transactional.id", id);
         settings.put("max.block.ms", TIMEOUT_MILLIS);
         settings.put("request.timeout.ms", TIMEOUT_MILLIS);
+        settings.put("delivery.timeout.ms", 2 * TIMEOUT_MILLIS);
         settings.put("max.request.size", MAX_RECORD_BYTES);
         settings.put("buffer.memory", MAX_RECORD_BYTES);
         settings.put("batch.size", 128 << 10);
@@ -136,14 +143,19 @@ final class KafkaTarget implements SinkTarget {
         try {
             open.beginTransaction();
             for (SinkMessage message : messages) {
+                boolean travelsAlone = isRepeating && message.value().length() > MAX_SHARING_LENGTH;
+                if (travelsAlone) open.flush();
                 if (message.kind() != SinkMessage.Kind.MARK) append(message, null, message.value());
                 else
                     open.partitionsFor(message.topic())
                             .forEach(each -> append(message, each.partition(), message.value()));
+                if (travelsAlone) open.flush();
                 if (message.kind() == SinkMessage.Kind.DELETION) append(message, null, null);
             }
             open.commitTransaction();
+            isRepeating = false;
         } catch (KafkaException | IllegalStateException failure) {
+            isRepeating = true;
             throw explain(failure);
         }
     }
