@@ -42,6 +42,8 @@ CREATE TABLE seats (id int PRIMARY KEY DEFERRABLE, guest text UNIQUE, price int)
 ALTER TABLE seats REPLICA IDENTITY FULL;
 INSERT INTO seats VALUES (1, 'ann', 1), (2, 'bob', 1), (9, 'eve', 0);
 ALTER TABLE seats ADD CHECK (price > 0) NOT VALID;
+CREATE TABLE drafts (id int PRIMARY KEY, place int UNIQUE DEFERRABLE, body text);
+INSERT INTO drafts SELECT n, n, left(noise(n), 3000) FROM generate_series(1, 70) n;
 
 CREATE TABLE audit (id bigserial PRIMARY KEY, source name);
 CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql

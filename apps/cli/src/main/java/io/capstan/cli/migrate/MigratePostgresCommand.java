@@ -46,7 +46,8 @@ import picocli.CommandLine.Spec;
 final class MigratePostgresCommand implements Callable<Integer> {
     private static final int MAX_JOBS = 32;
     private static final int MAX_PAUSE_SECONDS = 3600;
-    private static final Pattern PASSWORD = Pattern.compile("//[^/@]*:.*@|(?i)password\\s*=");
+    private static final Pattern PASSWORD =
+            Pattern.compile("//[^/@]*:(?:(?![?&]user=).)*@|(?i)password\\s*=");
 
     private final Terminal terminal;
     private @Nullable ProgressLine progressLine;

@@ -7,6 +7,7 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,10 +23,20 @@ class MigratePostgresCommandTest {
                 "ann:s3cret@127.0.0.1"
             })
     void aPasswordInTheUrlIsRefusedAndNotRepeated(String url) {
+        assertThat(usageError(url)).contains("--from").doesNotContain("s3cret");
+    }
+
+    @Test
+    void aUserWithAnAtSignIsNoPassword() {
+        assertThat(usageError("postgresql://127.0.0.1:1/shop?user=ann@office"))
+                .contains("--to is missing");
+    }
+
+    private static String usageError(String url) {
         var printed = new StringWriter();
         var out = new PrintWriter(printed, true);
         assertThat(Capstan.run(new Terminal(out, out, false), "migrate", "postgres", "--from", url))
                 .isEqualTo(ExitCode.USAGE);
-        assertThat(printed.toString()).contains("--from").doesNotContain("s3cret");
+        return printed.toString();
     }
 }

@@ -168,11 +168,43 @@ final class Checkpoint {
             var step = new Step(stage, row.text(1), row.text(2), row.text(3));
             progress.show(() -> "creating " + step.label());
             target.execute("BEGIN");
-            step.run(target);
+            try {
+                step.run(target);
+            } catch (MigrationFailure e) {
+                throw e.isTransient()
+                        ? e
+                        : e.advising(
+                                "mend that and repeat the command, or add "
+                                        + Skips.option(step.name()));
+            }
             if (stage != Stage.REFRESH)
                 target.execute(
                         "DELETE FROM capstan_migration.steps WHERE number = " + row.number(0));
             commit();
+        }
+    }
+
+    /// Leaves behind objects that are not created yet, so that one which the rows make impossible
+    /// does not cost the whole copy. The steps for row security and triggers may change what
+    /// exists.
+    void skipSteps(Skips added, Report report) {
+        if (added.patterns().isEmpty()) return;
+        List<Row> steps =
+                target.query(
+                        "SELECT number, kind, name FROM capstan_migration.steps WHERE kind NOT IN ('row security', 'trigger')");
+        List<String> unknown =
+                added.matchingNoneOf(steps.stream().map(row -> row.text(2)).toList());
+        if (!unknown.isEmpty()
+                || added.patterns().stream().anyMatch(pattern -> pattern.contains("*")))
+            throw new MigrationFailure(
+                    "during a migration, a new --skip needs the full name of an object that is not created yet. "
+                            + Migration.START_AGAIN);
+        for (Row row : steps) {
+            if (!added.contains(row.text(2))) continue;
+            target.execute(
+                    "UPDATE capstan_migration.steps SET stage = '%s' WHERE number = %s"
+                            .formatted(Stage.SKIPPED, row.number(0)));
+            report.staysBehind(row.text(1) + " " + row.text(2));
         }
     }
 

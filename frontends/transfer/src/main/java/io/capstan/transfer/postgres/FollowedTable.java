@@ -54,12 +54,11 @@ final class FollowedTable {
         pending.delete(before.select(layout));
     }
 
-    /// `TRUNCATE` of one table is refused if a foreign key refers to it, even in a replica's
-    /// session.
     void truncate() {
         pending = PendingChanges.of(table);
         target.execute(
-                (table.isReferenced() ? "DELETE FROM ONLY " : "TRUNCATE ONLY ") + table.sqlName());
+                (table.mayRefuseTruncate() ? "DELETE FROM ONLY " : "TRUNCATE ONLY ")
+                        + table.sqlName());
     }
 
     void write() {

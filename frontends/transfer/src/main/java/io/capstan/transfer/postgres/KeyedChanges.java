@@ -105,9 +105,20 @@ final class KeyedChanges implements PendingChanges {
     /// `IN` would look up every combination of their values.
     private String matching(Collection<Key> keys, String joinWord) {
         List<SourceTable.Column> columns = table.key().stream().map(table.columns()::get).toList();
-        String values = commas(keys, key -> SqlText.tuple(key.values()));
+        SourceTable.Column first = columns.getFirst();
+        // The cast is for a composite type, which a lone literal does not get by itself.
         if (columns.size() == 1)
-            return " WHERE " + columns.getFirst().sqlName() + " IN (" + values + ")";
+            return " WHERE %s IN (%s)"
+                    .formatted(
+                            first.sqlName(),
+                            commas(
+                                    keys,
+                                    key ->
+                                            SqlText.tuple(key.values())
+                                                    + (keys.size() == 1
+                                                            ? "::" + first.type()
+                                                            : "")));
+        String values = commas(keys, key -> SqlText.tuple(key.values()));
         var condition = new StringJoiner(" AND ");
         for (int i = 0; i < columns.size(); i++)
             condition.add(

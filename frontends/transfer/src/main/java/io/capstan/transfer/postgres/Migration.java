@@ -6,7 +6,6 @@ import io.capstan.transfer.postgres.Step.Stage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -154,10 +153,8 @@ public final class Migration {
                     "the migration into "
                             + to
                             + " has another source, or was aborted; name its source, or move into an empty database");
-        if (!options.skips().isEmpty()
-                && !Set.copyOf(options.skips()).equals(Set.copyOf(checkpoint.skips().patterns())))
-            throw new MigrationFailure(
-                    "--skip cannot change during a migration; leave it out. " + START_AGAIN);
+        checkpoint.skipSteps(
+                new Skips(options.skips()).without(checkpoint.skips()), new Report(progress));
         checkpoint.takeOver();
         hasTakenOver = true;
         progress.say(

@@ -45,6 +45,10 @@ public final class MigrationFailure extends RuntimeException {
         return new MigrationFailure(object + ": " + getMessage(), sqlState, this);
     }
 
+    MigrationFailure advising(String remedy) {
+        return new MigrationFailure(getMessage() + "; " + remedy, sqlState, this);
+    }
+
     boolean hasState(String state) {
         return sqlState.equals(state);
     }

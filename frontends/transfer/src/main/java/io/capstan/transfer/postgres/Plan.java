@@ -9,18 +9,18 @@ import java.util.List;
 /// What a migration will create at the target, in order, and the schema from which that follows.
 record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
     /// Reports on the source, and fails if there is a problem. Changes neither side.
-    static Plan make(Sessions sessions, SchemaDump dump, Skips skips, Progress progress) {
+    static Plan make(Sessions sessions, SchemaDump dump, Skips given, Progress progress) {
         try (Session source = sessions.source();
                 Session target = sessions.target()) {
             var report = new Report(progress);
+            Skips skips = given.withPartitions(source);
             // It is read first, so that any change during the dump shows as a difference later.
             SchemaDigest schema = SchemaDigest.read(source, skips);
             List<SourceTable> tables = new ArrayList<>();
             List<SourceTable> skipped = new ArrayList<>();
             for (SourceTable table : SourceTable.readAll(source))
                 (skips.contains(table.name()) ? skipped : tables).add(table);
-            for (SourceTable table : skipped)
-                report.note("table " + table.name() + " stays behind");
+            for (SourceTable table : skipped) report.staysBehind("table " + table.name());
 
             var checks = new SourceChecks(source, report);
             checks.checkServer(sessions, skips);
@@ -32,10 +32,14 @@ record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
 
             progress.show(() -> "trying the schema in Capstan");
             List<Step> steps = new ArrayList<>(Roles.plan(source, target, skips, report));
-            steps.addAll(dump.read(skipped, skips));
+            steps.addAll(DatabaseRights.plan(source, target, report));
+            steps.addAll(dump.read(skipped));
+            steps.replaceAll(RefreshSettings.read(source, report)::applyTo);
+            reportUnknownNames(given, source, skipped, steps, report);
+            steps = skips.remaining(steps, report);
             steps.addAll(suspendTriggers(source, tables, skips));
             steps.sort(Comparator.comparing(Step::stage));
-            new SchemaTrial(target, report).run(steps);
+            steps = new SchemaTrial(target, report).run(steps);
             report.requireNoProblems();
             progress.say(
                     "checked: "
@@ -43,6 +47,23 @@ record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
                             + " can move");
             return new Plan(skips, schema, steps);
         }
+    }
+
+    /// After a slip in a name, rows would move that were meant to stay.
+    private static void reportUnknownNames(
+            Skips given,
+            Session source,
+            List<SourceTable> skipped,
+            List<Step> steps,
+            Report report) {
+        List<String> names = new ArrayList<>(source.texts("SELECT rolname FROM pg_roles"));
+        names.add(SourceChecks.LARGE_OBJECTS);
+        skipped.forEach(table -> names.add(table.name()));
+        steps.forEach(step -> names.add(step.name()));
+        for (String pattern : given.matchingNoneOf(names))
+            report.problem(
+                    Skips.option(pattern)
+                            + " names nothing that would move; write it with its schema, as in public.logs, or leave it out");
     }
 
     /// Triggers with `ENABLE ALWAYS` or `ENABLE REPLICA` would fire for the applied changes too.

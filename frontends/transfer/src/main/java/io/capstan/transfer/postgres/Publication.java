@@ -12,6 +12,14 @@ import java.util.List;
 final class Publication {
     static final String NAME = "capstan_migration";
 
+    /// As a synchronous standby the command would wait for itself, and all writers with it.
+    static final String TAKES_ANY_STANDBY =
+            "current_setting('synchronous_standby_names') LIKE '%*%'";
+
+    static final String STANDBY_PROBLEM =
+            "synchronous_standby_names has *, so the source could take this command for a standby"
+                    + " and make its commits wait for it; list the standbys by name there";
+
     private static final int TERMINATION_WAIT_MILLIS = 10_000;
 
     private final Session source;
@@ -107,6 +115,7 @@ final class Publication {
 
     /// Returns a position after all commits so far, and makes sure that a transaction follows it.
     long mark() {
+        if (source.holds(TAKES_ANY_STANDBY)) throw new MigrationFailure(STANDBY_PROBLEM);
         return source.number(
                 "SELECT pg_logical_emit_message(true, " + literal(NAME) + ", '') - '0/0'");
     }

@@ -17,8 +17,11 @@ final class Report {
     }
 
     void skippableProblem(String text, String name) {
-        String argument = name.matches("[\\w.]+") ? name : "'" + name.replace("'", "'\\''") + "'";
-        problem(text + ", or leave it behind with --skip " + argument);
+        problem(text + ", or leave it behind with " + Skips.option(name));
+    }
+
+    void staysBehind(String object) {
+        note(object + " stays behind");
     }
 
     void note(String text) {

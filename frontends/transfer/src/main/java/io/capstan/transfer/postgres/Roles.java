@@ -15,7 +15,8 @@ final class Roles {
             """
             WITH RECURSIVE used (id) AS (
               SELECT 10::oid
-              UNION SELECT refobjid FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
+              UNION SELECT refobjid FROM pg_shdepend JOIN pg_database d
+                        ON d.oid = dbid OR (classid = 'pg_database'::regclass AND objid = d.oid)
                      WHERE datname = current_database() AND refclassid = 'pg_authid'::regclass
               UNION SELECT member FROM pg_auth_members JOIN used ON roleid = id)
             SELECT rolname, rolcanlogin, rolinherit FROM pg_roles JOIN used ON oid = id

@@ -38,20 +38,19 @@ final class SchemaDump {
         this.source = source;
     }
 
-    List<Step> read(List<SourceTable> skippedTables, Skips skips) {
+    List<Step> read(List<SourceTable> skippedTables) {
         List<Step> steps =
-                new ArrayList<>(parse(dump("pre-data", skippedTables), Stage.BEFORE_COPY, skips));
-        steps.addAll(parse(dump("post-data", skippedTables), Stage.AFTER_COPY, skips));
+                new ArrayList<>(parse(dump("pre-data", skippedTables), Stage.BEFORE_COPY));
+        steps.addAll(parse(dump("post-data", skippedTables), Stage.AFTER_COPY));
         return steps;
     }
 
-    static List<Step> parse(String dump, Stage usual, Skips skips) {
+    private static List<Step> parse(String dump, Stage usual) {
         List<MatchResult> headers = HEADER.matcher(dump).results().toList();
         if (headers.isEmpty() || headers.getLast().group("name") != null)
             throw new MigrationFailure("the output of pg_dump is incomplete");
         List<Step> steps = new ArrayList<>();
         Stage stage = usual;
-        boolean isSkipped = false;
         for (int i = 0; i < headers.size() - 1; i++) {
             MatchResult header = headers.get(i);
             String kind = header.group("kind").toLowerCase(Locale.ROOT);
@@ -59,12 +58,9 @@ final class SchemaDump {
             String name = (schema.equals("-") ? "" : schema + ".") + header.group("name");
             String sql = dump.substring(header.end(), headers.get(i + 1).start()).strip();
             if (kind.equals("table")) sql = withSeparateNotNull(sql);
-            // A comment follows its object, and shares its fate.
-            if (!kind.equals("comment")) {
-                stage = stageOf(kind, sql, usual);
-                isSkipped = skips.contains(name);
-            }
-            if (!isSkipped && !skips.contains(name)) steps.add(new Step(stage, kind, name, sql));
+            // A comment follows its object.
+            if (!kind.equals("comment")) stage = stageOf(kind, sql, usual);
+            steps.add(new Step(stage, kind, name, sql));
         }
         return steps;
     }

@@ -10,6 +10,9 @@ import java.util.Optional;
 final class SchemaTrial {
     private static final String UNDEFINED_TABLE = "42P01";
 
+    /// There is no such table, function or schema.
+    private static final List<String> UNDEFINED = List.of(UNDEFINED_TABLE, "42883", "3F000");
+
     private final Session target;
     private final Report report;
     private boolean lacksTable;
@@ -19,14 +22,15 @@ final class SchemaTrial {
         this.report = report;
     }
 
-    void run(List<Step> steps) {
+    /// Returns the steps that were not refused.
+    List<Step> run(List<Step> steps) {
         target.execute("BEGIN");
         List<Step> created = new ArrayList<>();
         boolean previousFailed = false;
         for (Step step : steps) {
-            if (step.stage() == Stage.REFRESH || (previousFailed && step.kind().equals("comment")))
-                continue;
-            Optional<MigrationFailure> failure = attempt(step.sql());
+            if (previousFailed && step.isComment()) continue;
+            Optional<MigrationFailure> failure =
+                    step.stage() == Stage.REFRESH ? Optional.empty() : attempt(step.sql());
             failure.ifPresentOrElse(reason -> refused(step, reason), () -> created.add(step));
             previousFailed = failure.isPresent();
         }
@@ -34,11 +38,16 @@ final class SchemaTrial {
         for (Step step : created)
             if (step.kind().equals("function") || step.kind().equals("procedure")) checkBody(step);
         target.execute("ROLLBACK");
+        return created;
     }
 
     private void refused(Step step, MigrationFailure reason) {
         // The indexes and grants of a refused table would only repeat its problem.
         if (lacksTable && reason.hasState(UNDEFINED_TABLE)) return;
+        if (step.kind().equals("acl") && UNDEFINED.stream().anyMatch(reason::hasState)) {
+            report.staysBehind(step.label());
+            return;
+        }
         lacksTable |= step.kind().equals("table");
         if (reason.hasState("42P07"))
             throw new MigrationFailure(

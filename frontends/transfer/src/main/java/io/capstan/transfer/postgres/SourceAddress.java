@@ -38,7 +38,7 @@ public final class SourceAddress {
             throw new IllegalArgumentException(
                     "--from must have the form postgresql://[USER@]HOST[:PORT]/DATABASE");
         host = url.group("host");
-        port = Objects.requireNonNullElse(url.group("port"), "5432");
+        port = Objects.requireNonNullElseGet(url.group("port"), () -> defaultPort(environment));
         database = decode(url.group("database"));
         for (String name : PARAMETERS) {
             String value = environment.getOrDefault(variable(name), "");
@@ -48,6 +48,14 @@ public final class SourceAddress {
         if (url.group("query") != null)
             for (String pair : url.group("query").split("&", -1)) addParameter(pair.split("=", 2));
         password.ifPresent(given -> parameters.put("password", given));
+    }
+
+    /// The URL must name the same server as it does for `psql`.
+    private static String defaultPort(Map<String, String> environment) {
+        String port = environment.getOrDefault("PGPORT", "").strip();
+        if (!port.matches("\\d{0,5}"))
+            throw new IllegalArgumentException("PGPORT is no port; name one in --from");
+        return port.isEmpty() ? "5432" : port;
     }
 
     private void addParameter(String[] pair) {

@@ -10,7 +10,7 @@ final class SourceChecks {
     /// Capstan's limit on a row, less some room for its encoding.
     private static final int MAX_ROW_BYTES = 1024 * 1024 - 256;
 
-    private static final String LARGE_OBJECTS = "pg_largeobject";
+    static final String LARGE_OBJECTS = "pg_largeobject";
 
     private static final String SERVER_PROBLEMS =
             """
@@ -65,6 +65,8 @@ final class SourceChecks {
 
     void checkServer(Sessions sessions, Skips skips) {
         source.texts(SERVER_PROBLEMS).forEach(report::problem);
+        if (source.holds(Publication.TAKES_ANY_STANDBY))
+            report.problem(Publication.STANDBY_PROBLEM);
         try {
             sessions.replication().close();
         } catch (MigrationFailure e) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 ///
 /// @param name with its schema and without quotes, for people
 /// @param hasRows false for a partitioned table: each partition moves as a table of its own
-/// @param isReferenced whether a foreign key refers to it
+/// @param mayRefuseTruncate whether a foreign key refers to it, or a deferred check can be pending
 /// @param columns those that are not generated; a row has their values in this order
 /// @param key the indexes in `columns` of a key that is unique after every change; empty if none is
 record SourceTable(
@@ -21,7 +21,7 @@ record SourceTable(
         String name,
         String sqlName,
         boolean hasRows,
-        boolean isReferenced,
+        boolean mayRefuseTruncate,
         long estimatedRows,
         List<Column> columns,
         List<Column> generated,
@@ -50,7 +50,9 @@ record SourceTable(
     private static final String TABLES =
             """
             SELECT c.oid, n.nspname, c.relname, c.relkind = 'r',
-                   c.oid IN (SELECT confrelid FROM pg_constraint), greatest(c.reltuples, 0)::bigint
+                   c.oid IN (SELECT confrelid FROM pg_constraint
+                             UNION SELECT indrelid FROM pg_index WHERE NOT indimmediate),
+                   greatest(c.reltuples, 0)::bigint
             """
                     + FROM_RELATIONS
                     + " AND c.relkind IN ('r', 'p') ORDER BY c.relpages DESC, 2, 3";

@@ -15,11 +15,17 @@ record Step(Stage stage, String kind, String name, String sql) {
         /// Fills a materialized view. It is repeated before the switch.
         REFRESH,
         /// What would refuse or alter the source's changes. None of it reads rows.
-        AFTER_SWITCH
+        AFTER_SWITCH,
+        /// Left behind during the migration.
+        SKIPPED
     }
 
     String label() {
         return kind + " " + name;
+    }
+
+    boolean isComment() {
+        return kind.equals("comment");
     }
 
     void run(Session target) {

@@ -83,6 +83,8 @@ abstract class MigrationCases {
         }
         migrate(ExitCode.OK, "--once", "--no-compare");
         source("CALL change(1); CALL change(2); UPDATE documents SET reads = reads + 1");
+        // So many large values are written in parts, which leaves a deferred check pending.
+        source("UPDATE drafts SET place = place + 1; TRUNCATE drafts");
         source("DELETE FROM nothing; CALL change(3)");
         // As if a crash had come before this table's copy: it gets a later snapshot than the
         // others.
@@ -145,6 +147,87 @@ abstract class MigrationCases {
         assertThat(migrate(ExitCode.FAILED, "--once")).contains("the slot were removed");
         source("UPDATE fine SET id = 3");
         migrate(ExitCode.OK, "--abort");
+    }
+
+    @Test
+    void theDatabaseKeepsItsRightsAndItsViewsTheirRows() throws SQLException {
+        source(
+                """
+                CREATE USER keeper; CREATE USER visitor BYPASSRLS;
+                ALTER DATABASE %1$s OWNER TO keeper;
+                REVOKE CONNECT ON DATABASE %1$s FROM PUBLIC;
+                GRANT CONNECT ON DATABASE %1$s TO visitor;
+                ALTER DATABASE %1$s SET TimeZone = 'Asia/Tokyo';
+                SET ROLE keeper;
+                CREATE TABLE visits (at timestamptz PRIMARY KEY);
+                INSERT INTO visits VALUES ('2026-01-01 20:00+00'), ('infinity');
+                ALTER TABLE visits ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+                CREATE POLICY dated ON visits USING (isfinite(at));
+                CREATE MATERIALIZED VIEW days AS SELECT at::date FROM visits;
+                GRANT SELECT ON visits TO visitor; RESET ROLE;
+                CREATE MATERIALIZED VIEW total AS SELECT count(*) FROM visits;
+                ALTER MATERIALIZED VIEW total OWNER TO visitor
+                """
+                        .formatted(database));
+        target("CREATE TABLE other (id int)");
+        assertThat(migrate(ExitCode.OK, "--check")).contains("left to you: REVOKE CONNECT");
+        target("DROP TABLE other");
+        assertThat(migrate(ExitCode.FAILED, "--once", "--no-compare"))
+                .contains("ALTER ROLE visitor BYPASSRLS", "affected by row-level security");
+        target("ALTER ROLE visitor BYPASSRLS");
+        migrate(ExitCode.OK, "--switch", "--max-pause=60");
+        assertThat(target("TABLE total")).isEqualTo("2");
+        String rights =
+                "SELECT (datdba::regrole, datacl)::text FROM pg_database WHERE datname = current_database()";
+        assertThat(target(rights)).isEqualTo(source(rights));
+        assertThat(target("TABLE days")).isEqualTo("2026-01-02");
+    }
+
+    @Test
+    void aSkippedObjectKeepsItsPartsAndAFailedIndexCanStillBeSkipped() throws SQLException {
+        source(
+                """
+                CREATE TABLE logs (day int) PARTITION BY LIST (day);
+                CREATE TABLE old PARTITION OF logs DEFAULT;
+                CREATE VIEW recent AS TABLE logs;
+                GRANT SELECT ON recent TO PUBLIC;
+                CREATE TYPE pair AS (a int, b int);
+                CREATE TABLE words (id pair PRIMARY KEY, word text);
+                CREATE UNIQUE INDEX folded ON words (lower(word));
+                INSERT INTO words VALUES ('(1,1)', 'É'), ('(1,2)', 'é')
+                """);
+        assertThat(migrate(ExitCode.FAILED, "--check", "--skip=logs"))
+                .contains("--skip logs names nothing");
+        assertThat(migrate(ExitCode.FAILED, "--once", "--skip=public.logs", "--skip=public.rec*"))
+                .contains(
+                        "table public.old stays",
+                        "view public.recent stays",
+                        "add --skip public.folded");
+        assertThat(migrate(ExitCode.FAILED, "--once", "--skip=public.words"))
+                .contains("not created yet");
+        source("UPDATE words SET word = 'e' WHERE word = 'é'");
+        assertThat(migrate(ExitCode.OK, "--switch", "--max-pause=60", "--skip=public.folded"))
+                .contains("equal: 2 rows in 1 table");
+    }
+
+    @Test
+    void aSourceThatWouldTakeTheCommandForItsStandbyIsRefused() throws Exception {
+        setStandbyNames("*");
+        try {
+            assertThat(migrate(ExitCode.FAILED, "--check")).contains("list the standbys by name");
+            setStandbyNames("");
+            migrate(ExitCode.OK, "--once");
+            setStandbyNames("ANY 1 (*)");
+            assertThat(migrate(ExitCode.FAILED, "--once")).contains("list the standbys by name");
+        } finally {
+            setStandbyNames("");
+        }
+    }
+
+    private void setStandbyNames(String names) throws SQLException {
+        source("ALTER SYSTEM SET synchronous_standby_names = '" + names + "'");
+        do source("SELECT pg_reload_conf()");
+        while (!source("SHOW synchronous_standby_names").equals(names));
     }
 
     private String migrate(int expectedCode, String... options) {

@@ -1,0 +1,20 @@
+package io.capstan.transfer.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class SourceAddressTest {
+    @Test
+    void thePortComesFromTheUrlOrElseFromPgport() {
+        assertThat(jdbcUrl("postgres://127.0.0.1:1/shop", "2")).endsWith(":1/shop");
+        assertThat(jdbcUrl("postgres://127.0.0.1/shop", "2")).endsWith(":2/shop");
+        assertThat(jdbcUrl("postgres://127.0.0.1/shop", "")).endsWith(":5432/shop");
+    }
+
+    private static String jdbcUrl(String url, String pgport) {
+        return new SourceAddress(url, Optional.empty(), Map.of("PGPORT", pgport)).jdbcUrl();
+    }
+}
