@@ -28,14 +28,6 @@ record RefreshSettings(String timeZone, List<String> exemptOwners) {
                 UNION SELECT proowner FROM pg_proc WHERE prosecdef AND oid >= 16384)
             """;
 
-    /// While such an owner is not exempt at the target, a policy must fail instead of hiding rows.
-    private static final String SETTINGS =
-            """
-            SET LOCAL TimeZone = %s;
-            SELECT set_config('row_security', (count(*) = 0)::text, true) FROM pg_roles
-             WHERE rolname = ANY (ARRAY[%s]::name[]) AND NOT (rolsuper OR rolbypassrls);
-            """;
-
     static RefreshSettings read(Session source, Report report) {
         String name = source.texts(QUERY).getFirst();
         if (!name.matches("(?i)(Etc/)?(UTC|GMT)"))
@@ -55,12 +47,15 @@ record RefreshSettings(String timeZone, List<String> exemptOwners) {
 
     Step applyTo(Step step) {
         if (step.stage() != Stage.REFRESH) return step;
-        return new Step(
-                step.stage(),
-                step.kind(),
-                step.name(),
-                SETTINGS.formatted(
-                                literal(timeZone), SqlText.commas(exemptOwners, SqlText::literal))
-                        + step.sql());
+        // While an exempt owner is not so at the target, a policy must fail instead of hiding rows.
+        String settings =
+                """
+                SET LOCAL TimeZone = %s;
+                SELECT set_config('row_security', (count(*) = 0)::text, true) FROM pg_roles
+                 WHERE rolname = ANY (ARRAY[%s]::name[]) AND NOT (rolsuper OR rolbypassrls);
+                """
+                        .formatted(
+                                literal(timeZone), SqlText.commas(exemptOwners, SqlText::literal));
+        return new Step(step.stage(), step.kind(), step.name(), settings + step.sql());
     }
 }

@@ -48,6 +48,9 @@ public final class SourceAddress {
         if (url.group("query") != null)
             for (String pair : url.group("query").split("&", -1)) addParameter(pair.split("=", 2));
         password.ifPresent(given -> parameters.put("password", given));
+        // libpq does this by itself, whereas the driver would accept any certificate.
+        if (parameters.containsKey("sslrootcert"))
+            parameters.replace("sslmode", "require", "verify-ca");
     }
 
     /// The URL must name the same server as it does for `psql`.

@@ -14,6 +14,16 @@ class SourceAddressTest {
         assertThat(jdbcUrl("postgres://127.0.0.1/shop", "")).endsWith(":5432/shop");
     }
 
+    @Test
+    void aRootCertificateIsCheckedWhenTlsIsRequired() {
+        var address =
+                new SourceAddress(
+                        "postgres://127.0.0.1/shop?sslmode=require",
+                        Optional.empty(),
+                        Map.of("PGSSLROOTCERT", "ca.crt"));
+        assertThat(address.properties()).containsEntry("sslmode", "verify-ca");
+    }
+
     private static String jdbcUrl(String url, String pgport) {
         return new SourceAddress(url, Optional.empty(), Map.of("PGPORT", pgport)).jdbcUrl();
     }
