@@ -61,6 +61,11 @@ final class Redaction {
                     "capstan\\.(node\\.(ready|waits|outdated|stops)|leader\\.(elected|lost)|member\\.(suspected|dead|alive)"
                             + "|snapshot\\.installed|lie\\.seen|rows\\.mended|disk\\.(full|freed)|join\\.stranger|certificate\\.loaded|secret\\.problem|request\\.traced)");
 
+    /// It is no event, but has only places in the code.
+    private static final Pattern BUSY_LOOP =
+            Pattern.compile(
+                    "the loop [\\w.-]+ has been busy for over \\d+ ms, in (?:[\\w.]+:-?\\d+(?: < )?)++");
+
     private static final String STACK = "error.stack";
     private static final Pattern FRAME =
             Pattern.compile("\\s+at [\\w.$/@<>-]+\\(\\w+\\.java:\\d+\\)");
@@ -140,6 +145,7 @@ final class Redaction {
                                     .lines()
                                     .flatMap(line -> stackLine(line).stream())
                                     .collect(Collectors.joining("\n")));
+            case Json.Str text when BUSY_LOOP.matcher(text.value()).matches() -> text;
             case Json.Str text ->
                     fields.contains(name) || text.value().isEmpty() ? text : Json.of(LEFT_OUT);
             case Json.Num _, Json.Bool _, Json.Null _ -> value;

@@ -31,11 +31,12 @@ class RedactionTest {
                 """
                 {`lines`: [{`event.name`: `capstan.leader.elected`, `body`: `n1 became leader`},
                   {`event.name`: `capstan.replica.stopped`, `body`: `key canary`, `shard`: `s4`},
+                  {`body`: `the loop capstan-n1-4-1 has been busy for over 1000 ms, in A.java:-2 < Host.java:7`},
                   {`logger`: `capstan.sql`, `body`: `statement: SELECT 'canary'`}]}
                 """;
 
         assertThat(Redaction.log(json(page)))
-                .contains("became leader", "replica.stopped", "s4", "capstan.sql")
+                .contains("became leader", "Host.java:7", "replica.stopped", "s4", "capstan.sql")
                 .doesNotContain("canary");
     }
 
