@@ -7,6 +7,7 @@ import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Labels;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.ResolvedCall;
@@ -45,9 +46,6 @@ final class BindingState {
 
     /// The deepest nesting of expressions and queries, with views. More fails with 54001.
     private static final int MAX_DEPTH = 600;
-
-    /// EXPLAIN cuts the text of a computed value at this length.
-    private static final int MAX_LABEL_LENGTH = 200;
 
     final SlotAllocator slots = new SlotAllocator();
     final Planner planner;
@@ -200,14 +198,7 @@ final class BindingState {
 
     SlotValue computedValue(int slot, SqlType type, String label, int position) {
         slots.markUsed(slot);
-        return new SlotValue(
-                slot,
-                type,
-                null,
-                label.length() > MAX_LABEL_LENGTH
-                        ? label.substring(0, MAX_LABEL_LENGTH) + "..."
-                        : label,
-                position);
+        return new SlotValue(slot, type, null, Labels.shortened(label), position);
     }
 
     int virtualTableSlot(VirtualTable table) {

@@ -289,7 +289,7 @@ final class FromBinder {
                         state.computedValue(
                                 state.slots.allocate(),
                                 value.type(),
-                                value.name(),
+                                value.sql(),
                                 value.position());
                 state.slots.markUsed(value.slot());
                 copies.add(new Compute.Output(value, copy.slot()));

@@ -10,6 +10,7 @@ import io.capstan.sql.execution.ProjectSet;
 import io.capstan.sql.execution.WindowAggregate;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Labels;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.FunctionKind;
@@ -158,7 +159,11 @@ final class SelectCalls {
                                 function.name().equals(other.function().name())
                                         && sameValues(arguments, other.arguments()));
         return result(
-                FunctionKind.SET_RETURNING, shared.slot(), function, function.name(), position);
+                FunctionKind.SET_RETURNING,
+                shared.slot(),
+                function,
+                Labels.ofName(function.name()),
+                position);
     }
 
     /// The first place in `expressions` that reads the result of a call of the given kind.

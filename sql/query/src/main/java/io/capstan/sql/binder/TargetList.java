@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Compute;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Labels;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
@@ -152,7 +153,7 @@ final class TargetList {
                         .computedValue(
                                 slot,
                                 entry.type(),
-                                shownInExplain ? entry.value().sql() : entry.name(),
+                                shownInExplain ? entry.value().sql() : Labels.ofName(entry.name()),
                                 entry.position()));
         return Optional.of(new Compute.Output(entry.value(), slot));
     }

@@ -7,6 +7,7 @@ import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.execution.StateCache;
 import io.capstan.sql.execution.Subplan;
 import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Labels;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.plan.CandidatePlan;
 import io.capstan.sql.plan.LogicalQuery;
@@ -209,7 +210,12 @@ final class WithBinder {
                                         : column)
                         .toList();
         var rows =
-                new SlotValue(slot, SqlType.RECORD, null, table.name(), SqlException.NO_POSITION);
+                new SlotValue(
+                        slot,
+                        SqlType.RECORD,
+                        null,
+                        Labels.ofName(table.name()),
+                        SqlException.NO_POSITION);
         return new CommonTable.Available(
                 table.name(),
                 rename(table, columns),

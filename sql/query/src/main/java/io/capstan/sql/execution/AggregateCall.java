@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Labels;
 import io.capstan.sql.expression.Replay;
 import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.ResolvedCall;
@@ -26,7 +27,7 @@ public record AggregateCall(
     }
 
     public String sql() {
-        return function.name()
+        return Labels.ofName(function.name())
                 + "("
                 + (distinct ? "DISTINCT " : "")
                 + (arguments.isEmpty() && function.kind() == FunctionKind.AGGREGATE
