@@ -105,7 +105,7 @@ sealed class LocationOptions permits SourceOptions {
                 String[] parts = line.split("=", 2);
                 if (parts.length == 2)
                     variables.put(
-                            parts[0].strip(),
+                            parts[0].replaceFirst("^\uFEFF?\\s*(export\\s)?", "").strip(),
                             parts[1].strip().replaceFirst("^([\"'])(.*)\\1$", "$2"));
             }
         } catch (IOException e) {

@@ -10,6 +10,7 @@ import io.capstan.core.consistency.ParseResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.time.format.DateTimeParseException;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -19,15 +20,24 @@ import picocli.CommandLine.TypeConversionException;
 
 /// The options of a schedule. Those that are not given stay as they are.
 final class ScheduleOptions {
-    /// Also takes days.
     static final class Span implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            if (text.matches("\\d{1,6}d"))
-                return Duration.ofDays(Long.parseLong(text.replace("d", "")));
             if (Durations.parse(text) instanceof ParseResult.Value<Duration>(Duration time))
                 return time;
             throw new TypeConversionException("'" + text + "' is not a time such as 30m, 6h or 7d");
+        }
+    }
+
+    static final class TimeOfDay implements ITypeConverter<LocalTime> {
+        @Override
+        public LocalTime convert(String text) {
+            try {
+                return LocalTime.parse(text.replaceFirst("^\\d:", "0$0"));
+            } catch (DateTimeParseException _) {
+                throw new TypeConversionException(
+                        "'" + text + "' is not a time of day such as 03:30, in UTC");
+            }
         }
     }
 
@@ -41,15 +51,15 @@ final class ScheduleOptions {
     @Option(
             names = "--time",
             paramLabel = "HH:MM",
+            converter = TimeOfDay.class,
             description = "The time of day, in UTC, from which --every counts (default: 00:00).")
     private Optional<LocalTime> time = Optional.empty();
 
     @Option(
             names = "--keep",
             paramLabel = "TIME",
-            converter = Span.class,
             description = "How far back a restore can go (default: 7d).")
-    private Optional<Duration> keep = Optional.empty();
+    private Optional<String> keep = Optional.empty();
 
     @Option(
             names = "--continuous",
@@ -90,12 +100,23 @@ final class ScheduleOptions {
                 old.target(),
                 every.orElse(old.every()),
                 time.map(its -> Duration.between(LocalTime.MIDNIGHT, its)).orElse(old.offset()),
-                keep.orElse(old.keep()),
+                keep.map(text -> keptTime(text, every.orElse(old.every()))).orElse(old.keep()),
                 Objects.requireNonNullElse(continuous, old.isContinuous()),
                 maxLag.orElse(old.maxLag()),
                 Objects.requireNonNullElse(encrypt, old.isEncrypted()),
                 rate.orElse(old.rowsPerSecond()),
                 old.requests());
+    }
+
+    /// Whoever means months by `3m` would lose all backups but the last, at once.
+    private static Duration keptTime(String text, Duration every) {
+        if (!(Durations.parse(text) instanceof ParseResult.Value<Duration>(Duration time)))
+            throw new BackupException("--keep takes a time such as 12h or 30d, not '%s'", text);
+        if (text.strip().endsWith("m") && time.compareTo(every) < 0)
+            throw new BackupException(
+                    "in --keep %s, m stands for minutes; write %dd for months, or %ds if you mean minutes",
+                    text, 31 * time.toMinutes(), time.toSeconds());
+        return time;
     }
 
     /// Empty if the schedule needs none, or keeps those that it has.

@@ -11,7 +11,6 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.time.HybridTime;
 import io.capstan.json.JsonObject;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -87,9 +86,9 @@ public record ScheduleView(
                 "  schedule     "
                         + (schedule.isContinuous() ? "continuous, and " : "")
                         + "in full every "
-                        + span(schedule.every())
+                        + Durations.format(schedule.every())
                         + ", kept for "
-                        + span(schedule.keep()));
+                        + Durations.format(schedule.keep()));
         known(state.first())
                 .ifPresent(time ->
                         lines.add(
@@ -117,12 +116,6 @@ public record ScheduleView(
         return lines;
     }
 
-    private static String span(Duration time) {
-        return time.equals(Duration.ofDays(time.toDays()))
-                ? time.toDays() + "d"
-                : Durations.format(time);
-    }
-
     String json() {
         JsonObject object =
                 new JsonObject()
@@ -130,8 +123,8 @@ public record ScheduleView(
                         .put("target", schedule.target())
                         .put("continuous", schedule.isContinuous())
                         .put("encrypted", schedule.isEncrypted())
-                        .put("every", span(schedule.every()))
-                        .put("keep", span(schedule.keep()))
+                        .put("every", Durations.format(schedule.every()))
+                        .put("keep", Durations.format(schedule.keep()))
                         .put("paused", status.isPaused())
                         .put("runs_on", status.node())
                         .put("running", !state.running().isEmpty());
