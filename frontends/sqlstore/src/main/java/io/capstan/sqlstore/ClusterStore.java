@@ -7,6 +7,7 @@ import io.capstan.client.net.HeldVersions;
 import io.capstan.client.net.SystemGroupGrowth;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
+import io.capstan.client.net.job.BackupLogs;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
@@ -45,6 +46,7 @@ import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.PinnedKeyspace;
 import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.serving.job.StoredJobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -214,6 +216,18 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public void alterKeyspace(String name, Map<String, String> options, WaitLimit limit) {
         keyspaces.run(() -> keyspaces.alter(name, options, limit));
+    }
+
+    @Override
+    public void awaitBackups(WaitLimit limit) {
+        var logs =
+                new BackupLogs(
+                        client,
+                        () -> {
+                            limit.check();
+                            return new StoredJobs(client).all();
+                        });
+        keyspaces.call(logs::awaitPresent).forEach(limit::explainWait);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterPlacements;
 import io.capstan.client.net.Directories;
 import io.capstan.client.net.SystemGroupGrowth;
+import io.capstan.client.net.job.BackupLogs;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
@@ -217,6 +218,9 @@ public final class TableCommand implements Runnable {
                 server,
                 name,
                 client -> {
+                    BackupLogs.visibleTo(client)
+                            .awaitPresent()
+                            .forEach(text -> terminal.err().println("warning: " + text));
                     client.dropTable(name);
                     return json
                             ? new JsonObject().put("dropped", name).toString()

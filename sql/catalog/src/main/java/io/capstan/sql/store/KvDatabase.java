@@ -56,6 +56,9 @@ public interface KvDatabase {
     /// Removes the keyspace with its rows, if it exists. Not transactional.
     void dropKeyspace(String name);
 
+    /// Waits a few seconds at most until the continuous backups have all changes so far.
+    default void awaitBackups(WaitLimit limit) {}
+
     /// The keyspace that has this name now, if any. Later calls of the other methods no longer use
     /// an earlier one.
     Optional<PinnedKeyspace> pin(String name);

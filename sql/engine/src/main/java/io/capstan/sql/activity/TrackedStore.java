@@ -94,6 +94,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     }
 
     @Override
+    public void awaitBackups(WaitLimit limit) {
+        store.awaitBackups(limit);
+    }
+
+    @Override
     public void dropKeyspace(String name) {
         store.dropKeyspace(name);
     }

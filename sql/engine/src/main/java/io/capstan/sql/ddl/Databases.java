@@ -47,6 +47,14 @@ record Databases(SchemaEdit edit) {
                     .withHint("Use at most 40 ASCII letters, digits, '_' and '-'.");
     }
 
+    /// Before the statement locks the catalog of the `current` database, where others would wait
+    /// too.
+    static void awaitBackups(Database current, Ddl.Drop drop) {
+        KvDatabase store = current.store();
+        if (KeyspaceNames.databases(store.keyspaces()).contains(drop.names().getFirst().name()))
+            store.awaitBackups(current.waitLimit());
+    }
+
     void drop(String name, boolean ifExists) {
         if (!exists(name)) {
             edit.failUnless(ifExists, DatabaseRename.undefined(name));

@@ -53,7 +53,8 @@ public final class DdlStatements {
     public static String run(
             Ddl statement, WriteContext context, SessionAccess access, Consumer<Notice> notices) {
         SqlTransaction transaction = context.transaction();
-
+        if (statement instanceof Ddl.Drop drop && drop.kind() == Ddl.ObjectKind.DATABASE)
+            Databases.awaitBackups(transaction.database(), drop);
         return transaction
                 .schema()
                 .runSchemaStatement(
