@@ -133,9 +133,8 @@ final class RestoreCommand implements Callable<Integer> {
     private int restore(CapstanClient client, SourceOptions.Source source) {
         Manifest backup = source.manifest();
         BackupLocation target = source.files();
-        source.damage()
-                .forEach(
-                        text -> terminal.err().println("note: " + text + "; using the other copy"));
+        String instead = source.isMoment() ? "another manifest" : "the other copy";
+        source.damage().forEach(text -> note(text + "; using " + instead));
         if (users) return restoreUsers(client, target, backup);
         BackupText.warnings(backup, tables).forEach(terminal.err()::println);
         if (!source.missing().isEmpty() && !skipMissing)

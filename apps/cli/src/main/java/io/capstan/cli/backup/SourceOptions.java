@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
 final class SourceOptions extends LocationOptions {
     private static final long USUAL_LAG_MILLIS = 15_000;
 
-    /// `damage` is what is wrong with one copy of the manifest. `scratch` is for temporary files.
+    /// `damage` is what is wrong with manifests that it does without. `scratch` is for temporary
+    /// files.
     record Source(
             Manifest manifest,
             BackupLocation files,
@@ -109,7 +110,7 @@ final class SourceOptions extends LocationOptions {
                             time.get(),
                             selection,
                             named.map(base -> backups.find(base).requireManifest()));
-            return new Source(moment.manifest(), moment.files(), scratch, List.of(), true);
+            return new Source(moment.manifest(), moment.files(), scratch, moment.damage(), true);
         } catch (DamagedFileException e) {
             throw new BackupException(
                     "%s; nothing was changed. Name an earlier time with --at, or the id of another backup",

@@ -72,6 +72,17 @@ public record Backups(BackupLocation target) {
         return ids().reversed().stream().map(this::open);
     }
 
+    /// What is wrong with the manifests of this backup, and of the later ones that began before
+    /// `time`.
+    public List<String> damageSince(Manifest backup, HybridTime time) {
+        return ids().stream()
+                .filter(id -> id.compareTo(backup.id()) >= 0 && id.compareTo(newId(time, -1)) <= 0)
+                .map(this::open)
+                .filter(folder -> !folder.lacksKey())
+                .flatMap(folder -> folder.damage().stream())
+                .toList();
+    }
+
     /// The backup with this id, or [#LATEST].
     public Folder find(String id) {
         if (id.equals(LATEST))

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 ///
 /// @param manifest its gaps name what the log cannot give
 /// @param files those of the target, and the sorted changes
-public record Moment(Manifest manifest, BackupLocation files) {
+/// @param damage what is wrong with the manifests that it has done without
+public record Moment(Manifest manifest, BackupLocation files, List<String> damage) {
     /// Selects no table; every moment has the users and settings.
     public static final TableSelection USERS = new TableSelection(List.of(SavedUsers.TABLE.name()));
 
@@ -89,10 +90,11 @@ public record Moment(Manifest manifest, BackupLocation files) {
             throw new BackupException(
                     "%s is no scheduled backup from before %s; leave the id out",
                     backup.id(), text(time));
+        List<String> damage = new Backups(target).damageSince(backup, time);
         var log = new ChangeLog(target);
         Iterator<String> names = log.from(time);
         if (!names.hasNext() && backup.time().millis() == time.millis())
-            return new Moment(backup, target);
+            return new Moment(backup, target, damage);
         Segment segment = segmentOf(time, log, names, backup);
         BackupLocation files =
                 new ForwardingLocation(target) {
@@ -119,7 +121,8 @@ public record Moment(Manifest manifest, BackupLocation files) {
         replay.run(tables, segment, names);
         return new Moment(
                 new MomentTables(backup, time, files, replay).manifest(tables, segment, selection),
-                files);
+                files,
+                damage);
     }
 
     private static Manifest lastBackup(

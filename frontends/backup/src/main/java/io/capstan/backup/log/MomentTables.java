@@ -2,6 +2,7 @@ package io.capstan.backup.log;
 
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.DamagedFileException;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.LoggedTable;
 import io.capstan.backup.format.Manifest;
@@ -114,7 +115,12 @@ final class MomentTables {
 
     private SavedTable counted(SavedTable table) {
         long rows = 0;
-        for (RowCursor cursor = table.read(files); cursor.next() != null; ) rows++;
+        try {
+            for (RowCursor cursor = table.read(files); cursor.next() != null; ) rows++;
+        } catch (DamagedFileException _) {
+            // As in any backup, the verification names all such files, and the user may skip them.
+            rows++;
+        }
         return table.withChanges(List.of(), rows);
     }
 

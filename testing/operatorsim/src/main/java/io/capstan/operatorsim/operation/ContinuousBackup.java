@@ -5,6 +5,7 @@ import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.Gap;
+import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.log.Moment;
 import io.capstan.backup.row.RowCursor;
@@ -33,6 +34,7 @@ import io.capstan.sqlsim.sink.SimulatedJobs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +48,8 @@ final class ContinuousBackup {
     private static final long CLOCK_MARGIN_MILLIS = 1_000;
 
     /// While `shape` stays the same, no table is created or dropped, or loses its history.
-    private record Witness(HybridTime time, Map<String, List<SavedRow>> rows, List<Object> shape) {}
+    private record Witness(
+            HybridTime time, Map<TableEntry, List<SavedRow>> rows, List<Object> shape) {}
 
     private final Cluster cluster;
     private final Threads threads;
@@ -146,10 +149,11 @@ final class ContinuousBackup {
         // Such a snapshot reads later rows.
         Failure.unless(
                 snapshot.inconsistency().isEmpty(), () -> "no witness: a table has just changed");
-        Map<String, List<SavedRow>> rows = new TreeMap<>();
+        Map<TableEntry, List<SavedRow>> rows =
+                new TreeMap<>(Comparator.comparing(TableEntry::name));
         for (TableEntry table : snapshot.tables())
             if (snapshot.isPointInTime(table) && !table.gateway().equals(Optional.of("cql")))
-                rows.put(table.name(), lasting(snapshot.read(table), snapshot.time()));
+                rows.put(table, lasting(snapshot.read(table), snapshot.time()));
         return new Witness(
                 snapshot.time(),
                 rows,
@@ -177,20 +181,10 @@ final class ContinuousBackup {
                 !isCalm || lost.isEmpty(),
                 ViolationCollector.LOST_WRITE,
                 () -> "the log refuses " + witness.time + " without a reason: " + lost);
-        witness.rows.forEach((name, rows) -> {
+        witness.rows.forEach((entry, rows) -> {
+            String name = entry.name();
             Optional<SavedTable> saved = moment.manifest().table(name);
-            boolean isUnusedKeyspace = !TableSelection.nameFor(name).equals(name);
-            if (saved.isEmpty() && (isUnusedKeyspace || !moment.manifest().hasAllTables())) return;
-            // A refused moment may have the table's predecessor, which had no transactions.
-            if (!isCalm
-                    && lost.stream().anyMatch(gap -> gap.table().isEmpty())
-                    && moment.manifest().gaps().stream()
-                            .anyMatch(gap ->
-                                    gap.table()
-                                            .equals(
-                                                    TableSelection.nameFor(
-                                                            saved.map(SavedTable::groupName)
-                                                                    .orElse(name))))) return;
+            if (isExcused(entry, moment.manifest())) return;
             List<SavedRow> found =
                     saved.map(table -> lasting(table.read(moment.files()), witness.time))
                             .orElse(List.of());
@@ -208,6 +202,24 @@ final class ContinuousBackup {
                                     + someOnlyIn(found, rows));
         });
         threads.trace("has compared the log at " + witness.time + " " + lost);
+    }
+
+    /// Whether the moment need not have the table's rows.
+    private static boolean isExcused(TableEntry table, Manifest moment) {
+        List<String> refused =
+                moment.gaps().stream().filter(Gap::isLeftOut).map(Gap::table).toList();
+        boolean lacksUnseenTable = refused.contains("");
+        Optional<SavedTable> saved = moment.table(table.name());
+        // In the place of an unseen copy may stand its source, which had another policy.
+        if (saved.isPresent())
+            return lacksUnseenTable
+                    && !SavedTable.empty(table.name(), table.policy())
+                            .options()
+                            .equals(saved.get().options());
+        boolean mayBeUnusedKeyspace = !TableSelection.nameFor(table.name()).equals(table.name());
+        return mayBeUnusedKeyspace
+                || lacksUnseenTable
+                || refused.contains(TableSelection.nameFor(table));
     }
 
     private static List<Gap> lostGaps(Moment moment) {
@@ -240,7 +252,7 @@ final class ContinuousBackup {
                                 reaches(millis + CLOCK_MARGIN_MILLIS), () -> "the log is behind"));
     }
 
-    /// Has the nodes take a full backup, for the tables without transactions .
+    /// Has the nodes take a full backup, for the tables without transactions.
     void backUp() {
         schedule = schedule.withRequest();
         threads.retry("asking for a backup", () -> call(JobCall.Action.ALTER));
@@ -270,7 +282,8 @@ final class ContinuousBackup {
                         .orElseGet(() ->
                                 new Moment(
                                         new Backups(files).find(Backups.LATEST).requireManifest(),
-                                        files));
+                                        files,
+                                        List.of()));
         threads.require(
                 moment.manifest().hasAllTables(),
                 ViolationCollector.LOST_WRITE,
