@@ -161,17 +161,20 @@ final class RestoreTableCommand implements Callable<Integer> {
                                                     options,
                                                     progress)
                                             .run());
-            long rows = copy.from(temporary, extract.catalog(), extract.table());
+            TableTransfer.Result result = copy.from(temporary, extract.catalog(), extract.table());
             terminal.out()
                     .printf(
                             "restored %s as %s: %s as of %s%n",
                             table,
                             copy.name(),
-                            BackupText.count(rows, "row"),
+                            BackupText.count(result.rows(), "row"),
                             source.manifest().instant());
             terminal.err()
                     .println(
                             "note: the new table is yours, and has no foreign keys, triggers, grants or row security");
+            if (!result.omitted().isEmpty())
+                terminal.err().println("note: this brings back its foreign keys and triggers:");
+            result.omitted().forEach(statement -> terminal.err().println("  " + statement + ";"));
             if (!extract.table().storage().keyspace().transactional())
                 terminal.err().println("note: unlike the saved table, it has the default policy");
             return ExitCode.OK;

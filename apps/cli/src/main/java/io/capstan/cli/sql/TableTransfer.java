@@ -15,9 +15,12 @@ import org.postgresql.copy.CopyOut;
 /// Copies a table from one database into a new table of another, in one transaction: its columns,
 /// rows, sequences, checks, keys and indexes.
 public final class TableTransfer implements AutoCloseable {
-    /// Definitions then name their schemas, values keep all digits, and no row is hidden silently.
+    /// Values keep all digits, and no row is hidden silently.
     private static final String SETTINGS =
-            "SET search_path = pg_catalog; SET row_security = off; SET extra_float_digits = 3; SET IntervalStyle = postgres; SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0";
+            "SET row_security = off; SET extra_float_digits = 3; SET IntervalStyle = postgres; SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0";
+
+    /// `omitted` has statements that would add the table's foreign keys and triggers.
+    public record Result(long rows, List<String> omitted) {}
 
     private final SqlUrl url;
     private final Properties login;
@@ -54,23 +57,27 @@ public final class TableTransfer implements AutoCloseable {
         run(target, "BEGIN; CREATE TABLE " + name + " (id int); ROLLBACK");
     }
 
-    /// `catalog` is that of the source. Returns the number of rows.
-    public long from(String database, SqlCatalog catalog, TableDefinition table)
+    /// `catalog` is that of the source.
+    public Result from(String database, SqlCatalog catalog, TableDefinition table)
             throws SQLException {
         try (var source = new ShellConnection(url.withDatabase(database), login)) {
-            run(source, SETTINGS);
+            // Definitions then name their schemas. The target keeps its path for the functions of
+            // checks.
+            run(source, SETTINGS + "; SET search_path = pg_catalog");
             run(target, SETTINGS);
-            var script = new TableScript(source, catalog, table, name);
+            var script = new TableScript(source, target, catalog, table, name);
+            List<String> omitted = script.foreignKeysAndTriggers();
+            List<String> before = script.beforeRows();
             List<String> after = script.afterRows();
             run(target, "BEGIN");
-            run(target, script.create());
+            for (String statement : before) run(target, statement);
             long rows =
                     copy(
                             source.copyManager().copyOut(script.copyOut()),
                             target.copyManager().copyIn(script.copyIn()));
             for (String statement : after) run(target, statement);
             run(target, "COMMIT");
-            return rows;
+            return new Result(rows, omitted);
         }
     }
 

@@ -460,4 +460,44 @@ class BackupCommandsIT {
         assertThat(backup(1, restore + " --table none")).contains("had no table none");
         assertThat(cluster.client.tables()).noneMatch(table -> table.name().contains("restoring"));
     }
+
+    @Test
+    void oneSqlTableComesBackWithItsSequencesAndNamesAfterADrop() throws SQLException {
+        cluster.sql("capstan", "CREATE DATABASE billing");
+        cluster.sql(
+                "billing",
+                """
+                CREATE FUNCTION lowest() RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT 1';
+                CREATE FUNCTION fits(int) RETURNS bool IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1 >= lowest(); END';
+                CREATE SEQUENCE ids; CREATE SEQUENCE "Bill's" START 100;
+                CREATE TABLE bills (id int DEFAULT nextval('ids') CONSTRAINT by_id PRIMARY KEY CHECK (fits(id)),
+                    code text DEFAULT 'B' || nextval('"Bill''s"') CONSTRAINT by_code UNIQUE);
+                ALTER SEQUENCE ids OWNED BY bills.id; ALTER SEQUENCE "Bill's" OWNED BY bills.code;
+                CREATE INDEX by_both ON bills (code, id);
+                CREATE TABLE items (bill int CONSTRAINT of_bill REFERENCES bills);
+                INSERT INTO bills DEFAULT VALUES\
+                """);
+        backup(0, "create --table sql.billing");
+        cluster.sql("billing", "DROP TABLE bills CASCADE");
+        String restore =
+                "restore-table --database billing --table bills --url " + cluster.url(0, "billing");
+        backup(0, restore + " --as old");
+        assertThat(backup(0, restore))
+                .contains(
+                        "ALTER TABLE public.items ADD CONSTRAINT of_bill FOREIGN KEY (bill) REFERENCES public.bills(id);");
+        for (String table : List.of("old", "bills"))
+            assertThat(
+                            cluster.sql(
+                                    "billing",
+                                    "INSERT INTO "
+                                            + table
+                                            + " DEFAULT VALUES RETURNING id > 1 AND code > 'B100'"))
+                    .isEqualTo("t");
+        cluster.sql("billing", "DROP TABLE old");
+        assertThat(
+                        cluster.sql(
+                                "billing",
+                                "SELECT string_agg(relname, ' ' ORDER BY relname) FROM pg_class WHERE relnamespace = 'public'::regnamespace"))
+                .isEqualTo("Bill's bills by_both by_code by_id ids items");
+    }
 }
