@@ -17,9 +17,12 @@ import io.capstan.client.net.job.JobCall;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.StandingWork;
 import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Permissions;
 import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.secret.SecretKeys;
 import io.capstan.core.time.HybridTime;
+import io.capstan.serving.job.StoredJobs;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.MemoryLocation;
 import io.capstan.sqlsim.sink.SimulatedJobs;
@@ -42,6 +45,7 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
     private final MemoryLocation stored = new MemoryLocation();
     private SecretKeys keys = SecretKeys.of(Bytes.utf8("a".repeat(32)));
     private final BackupLocation files = new EncryptedLocation(stored, () -> keys, false);
+    private List<Grant> grants = List.of(Grant.EVERYTHING);
     private SqlConnection sql;
     private SimulatedJobs jobs;
 
@@ -74,7 +78,11 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
     private StandingWork work(JobNode node) {
         return new ScheduledBackups(
                 new JobNode(
-                        node.name(), node.client(), node.threads(), node.permissions(), () -> keys),
+                        node.name(),
+                        node.client(),
+                        node.threads(),
+                        _ -> new Permissions(grants),
+                        () -> keys),
                 (_, _) -> stored);
     }
 
@@ -106,6 +114,21 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
         pass(5);
         assertThat(at(before).manifest().gaps()).isEmpty();
         assertThat(at(before).manifest().table("sql.shop")).isPresent();
+    }
+
+    @Test
+    void aScheduleStopsWithItsOwnersRightsAndNamesTheWayOut() {
+        grants = List.of();
+        pass(14);
+        assertThat(
+                        on(
+                                sql.process(),
+                                () ->
+                                        new StoredJobs(sql.process().client())
+                                                .all()
+                                                .getFirst()
+                                                .problem()))
+                .endsWith("capstan backup schedule take-over main");
     }
 
     @Test

@@ -128,6 +128,16 @@ final class ScheduleCommand {
     }
 
     @Command(
+            name = "take-over",
+            description = "Makes you the owner of a schedule, so that it runs with your rights.",
+            mixinStandardHelpOptions = true)
+    int takeOver(
+            @Mixin ServerOptions server,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME_HELP) String name) {
+        return change(server, "took over schedule " + name, jobs -> jobs.takeOver(KIND, name));
+    }
+
+    @Command(
             name = "drop",
             description = "Ends a schedule. Its files stay.",
             mixinStandardHelpOptions = true)

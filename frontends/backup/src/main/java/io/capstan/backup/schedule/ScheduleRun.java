@@ -10,7 +10,6 @@ import io.capstan.backup.log.LogRecorder;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.JobRun;
-import io.capstan.core.access.Grant;
 import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.catalog.BackupState;
 import io.capstan.core.catalog.StandingJob;
@@ -64,7 +63,7 @@ final class ScheduleRun {
             while (true) {
                 long untilNanos = node.client().runtime().monotonicNanos() + OWNER_CHECK_NANOS;
                 while (node.client().runtime().monotonicNanos() < untilNanos) step();
-                node.require(run.job().owner(), Grant.EVERYTHING);
+                ScheduledBackups.requireOwnersRights(node, run.job());
                 owner.require(node.name());
             }
         } finally {

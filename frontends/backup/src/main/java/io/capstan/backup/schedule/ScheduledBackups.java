@@ -55,7 +55,8 @@ public final class ScheduledBackups implements StandingWork {
 
     @Override
     public StandingJob.Checkpoint prepare(StandingJob job, Bytes secret) {
-        node.require(job.owner(), Grant.EVERYTHING);
+        if (job.checkpoint().state().isEmpty()) node.require(job.owner(), Grant.EVERYTHING);
+        else requireOwnersRights(node, job);
         BackupSchedule schedule = BackupSchedule.of(job);
         StandingJob.Checkpoint before = job.checkpoint();
         try (BackupLocation target = targets.open(schedule.target(), secret)) {
@@ -77,6 +78,14 @@ public final class ScheduledBackups implements StandingWork {
                         ? new StandingJob.Hold(
                                 before.hold().since(), schedule.maxLag(), before.hold().tables())
                         : StandingJob.Hold.NONE);
+    }
+
+    static void requireOwnersRights(JobNode node, StandingJob job) {
+        if (!node.administers(job.owner()))
+            throw CapstanException.refused(
+                    ErrorCode.PERMISSION_DENIED,
+                    "its owner %s is no longer an administrator; run as one: capstan backup schedule take-over %s"
+                            .formatted(job.owner(), job.name()));
     }
 
     private void check(BackupSchedule schedule) {
@@ -107,7 +116,7 @@ public final class ScheduledBackups implements StandingWork {
 
     @Override
     public void run(JobRun run) {
-        node.require(run.job().owner(), Grant.EVERYTHING);
+        requireOwnersRights(node, run.job());
         try (BackupLocation target =
                 targets.open(BackupSchedule.of(run.job()).target(), run.secret())) {
             new ScheduleRun(node, run, owner(run.job(), target)).runUntilStopped();
