@@ -49,7 +49,7 @@ sample() { # NODE
         du -sm "$work/n$1/log" "$work/n$1" 2>/dev/null | awk -v node="n$1" '{ print NR == 1 ? "log" : "space", node, $1 }'
         awk -v node="n$1" '/^VmRSS/ { print "resident", node, $2 / 1024 }' "/proc/${pid[$1]}/status"
         curl -s -m 5 "http://127.0.0.1:$(admin_port "${native[$1]}")/metrics" | awk -v node="n$1" '
-            /^jvm_memory_used_bytes.*(Old|Tenured) Gen/ { old = $NF }
+            /^jvm_memory_used_bytes.*((Old|Tenured) Gen|Survivor Space)/ { old += $NF }
             /^capstan_storage_row_cache_bytes/ { cached = $NF }
             /^capstan_replication_failovers_total/ { print "failovers", node, $NF }
             END { if (old > cached) print "heap", node, (old - cached) / 1048576 }'
@@ -57,7 +57,8 @@ sample() { # NODE
 }
 
 # Samples these nodes until so many seconds of the run are over. Without a concurrent collection now and then, the old
-# generation would show garbage as growth. So would the row cache, which fills slowly up to its limit.
+# generation would show garbage as growth. So would the row cache, which fills slowly up to its limit. Survivors count,
+# because an object takes minutes to become old.
 run_until() { # SECONDS NODE...
     local n
     while ((EPOCHSECONDS - began < $1)); do

@@ -8,6 +8,7 @@ import io.capstan.kernel.log.RecoveredState;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The log of one replica, as far as it is in memory: the terms of all entries, the newest entries,
@@ -20,14 +21,17 @@ import org.jspecify.annotations.Nullable;
 ///    so that a late [#persisted] of overwritten entries acknowledges nothing, even if an entry
 ///    with the same index and term was appended again in between.
 ///
-/// Memory is bounded by [#CACHE_ENTRIES] and [#CACHE_BYTES]. At the limit, the oldest entries that
-/// are durable and handed to the state machine are evicted, and read from disk again if a slow
-/// follower needs them.
+/// Memory is bounded by [#CACHE_ENTRIES], [#CACHE_BYTES] and [#CACHE_MILLIS]. At a limit, the
+/// oldest entries that are durable and handed to the state machine are evicted, and read from disk
+/// again if a slow follower needs them.
 ///
 /// Raft thesis 3.5 (log matching), 10.2.1 (writing in parallel).
 public final class EntryLog {
     public static final int CACHE_ENTRIES = 8192;
     public static final int CACHE_BYTES = 2 << 20;
+
+    /// Before the newest entry. Otherwise a thousand shards with few writes would fill gigabytes.
+    public static final int CACHE_MILLIS = 30_000;
 
     /// A write in progress: all entries up to `last`, whose term is `term`, are durable once
     /// `ticket` is.
@@ -267,10 +271,17 @@ public final class EntryLog {
     public void evict(long keepAfter) {
         if (keepsAll) return;
         long until = Math.min(keepAfter, durable);
-        while (cacheFirst <= until
-                && (cacheBytes > CACHE_BYTES || lastIndex - cacheFirst >= CACHE_ENTRIES)) {
-            forget(cacheFirst++);
-        }
+        while (cacheFirst <= until && isBeyondLimits()) forget(cacheFirst++);
+    }
+
+    private boolean isBeyondLimits() {
+        return cacheBytes > CACHE_BYTES
+                || lastIndex - cacheFirst >= CACHE_ENTRIES
+                || millisOf(lastIndex) - millisOf(cacheFirst) > CACHE_MILLIS;
+    }
+
+    private long millisOf(long cachedIndex) {
+        return Objects.requireNonNull(entry(cachedIndex)).stamp().millis();
     }
 
     /// For a log that is on no disk: entries leave memory only when they are compacted.

@@ -86,6 +86,19 @@ final class RaftLogTest {
     }
 
     @Test
+    void aShardWithFewWritesCachesFewEntries() {
+        EntryLog log = log();
+        for (long i = 1; i <= 1_000; i++)
+            log.append(
+                    new Entry(i, 1, HybridTime.ofMillis(i * 1_000), Entry.Kind.NOOP, Bytes.EMPTY),
+                    null);
+        log.wrote(1);
+        log.persisted(1);
+        log.evict(Long.MAX_VALUE);
+        assertThat(log.cachedEntries()).isEqualTo(31);
+    }
+
+    @Test
     void theCacheIsBoundedButKeepsEntriesNotYetSubmitted() {
         EntryLog log = log();
         for (long i = 1; i <= EntryLog.CACHE_ENTRIES + 100; i++) log.append(entry(i, 1), null);

@@ -98,8 +98,9 @@ final class EntryIndex {
         return head + (int) (index - first);
     }
 
+    /// Doubling would leave two thirds of the arrays empty, in every replica of the node.
     private void ensureCapacity() {
-        int capacity = size * 2 > locations.length ? locations.length * 2 : locations.length;
+        int capacity = size + Math.max(SMALLEST, size / 4);
         long[] newPlaces = new long[capacity];
         @Nullable Entry[] newCached = new @Nullable Entry[capacity];
         System.arraycopy(locations, head, newPlaces, 0, size);
