@@ -285,10 +285,17 @@ final class ContinuousBackup {
                                         files,
                                         List.of()));
         threads.require(
-                moment.manifest().hasAllTables(),
+                moment.manifest().gaps().stream()
+                        .filter(Gap::isLeftOut)
+                        .allMatch(ContinuousBackup::isAbandonedCopy),
                 ViolationCollector.LOST_WRITE,
                 () -> "the last moment has " + moment.manifest().gaps());
         threads.trace("restores the last moment, " + moment.manifest().id());
         return moment;
+    }
+
+    /// After a failed restore into a copy, SQL's workloads try again under another name.
+    private static boolean isAbandonedCopy(Gap gap) {
+        return gap.table().startsWith("sql.copy") && gap.text().contains("middle of a restore");
     }
 }
