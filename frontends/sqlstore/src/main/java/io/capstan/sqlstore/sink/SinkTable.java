@@ -73,7 +73,8 @@ final class SinkTable implements AutoCloseable {
                         case RESYNCING, STOPPED ->
                                 open(0, Optional.empty(), OPTIONS.withFirstScan());
                     };
-            if (position.stage() != Stage.FOLLOWING)
+            if (beginsTooEarly(feed)) close();
+            else if (position.stage() != Stage.FOLLOWING)
                 out.accept(
                         SinkMessage.of(
                                 topic,
@@ -82,6 +83,13 @@ final class SinkTable implements AutoCloseable {
         } catch (CapstanException failure) {
             stopAtGap(failure);
         }
+    }
+
+    /// A resolved time can be ahead of the clock that gives a resync its start. The next checkpoint
+    /// tries again then.
+    private boolean beginsTooEarly(KeyedFeed opened) {
+        return (position.stage() == Stage.RESYNCING || position.stage() == Stage.STOPPED)
+                && !opened.oldestTime().isAfter(position.time());
     }
 
     private KeyedFeed open(int oid, Optional<String> cursor, FeedOptions ofAll) {
