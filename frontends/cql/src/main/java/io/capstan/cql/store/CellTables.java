@@ -197,14 +197,21 @@ record CellTables(TableRequests requests) {
     }
 
     Promise<Nothing> drop(String name) {
-        List<AdminOperation.ClusterAdminOperation> steps =
-                new ArrayList<>(List.of(new AdminOperation.DropTable(name)));
-        view().table(registersOf(name))
-                .ifPresent(registers ->
-                        steps.add(
-                                new AdminOperation.DropTableWithId(
-                                        registers.id(), registers.name())));
-        return administer(steps);
+        return Promise.forEach(List.of(name, registersOf(name)), this::dropIfExists);
+    }
+
+    /// It asks first, because a node takes an unknown name for one that it has yet to learn.
+    private Promise<Nothing> dropIfExists(String name) {
+        return requests.node()
+                .cluster()
+                .findTable(name)
+                .recover(RequestFailure.class, why -> StoreFailure.of(failure(why.outcome())))
+                .then(found ->
+                        found.isEmpty()
+                                ? Promise.done()
+                                : administer(
+                                        new AdminOperation.DropTableWithId(
+                                                found.get().id(), name)));
     }
 
     private Promise<Nothing> administer(List<AdminOperation.ClusterAdminOperation> steps) {

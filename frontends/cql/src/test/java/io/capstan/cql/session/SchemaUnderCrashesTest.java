@@ -115,6 +115,23 @@ class SchemaUnderCrashesTest {
         assertThat(view.tables("cql.")).singleElement().matches(t -> t.name().contains(".t."));
     }
 
+    @Test
+    void aStorageThatIsGoneAlreadyDoesNotHoldUpLaterDrops() {
+        var client = new TestClient(cluster, 1);
+        client.run(
+                "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}",
+                "CREATE TABLE k.t (p int PRIMARY KEY)",
+                "CREATE TABLE k.u (p int PRIMARY KEY)");
+        ClusterView view = cluster.gateways().node(1).view();
+        cluster.gateways().node(1).cluster().dropTable(view.tables("cql.k.t.").getFirst());
+        cluster.runUntil(() -> view.tables("cql.k.t.").isEmpty());
+
+        client.run("DROP TABLE k.t", "DROP TABLE k.u");
+
+        cluster.runFor(Duration.ofSeconds(15));
+        assertThat(view.tables("cql.")).isEmpty();
+    }
+
     private static String anyChange(SplittableRandom random) {
         return switch (random.nextInt(7)) {
             case 0, 1 -> "CREATE INDEX i ON k.t (v)";
