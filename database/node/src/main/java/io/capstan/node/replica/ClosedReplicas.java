@@ -11,7 +11,7 @@ import java.util.Map;
 /// Closed replicas whose state is still in the store. The state is deleted once the closing is
 /// durable in the log; after a crash in between, a log without a state would look like a loss.
 final class ClosedReplicas {
-    private record ClosedReplica(ShardId shard, ReplicaId replica, boolean changedBounds) {}
+    private record ClosedReplica(ShardId shard, ReplicaId replica) {}
 
     private final NodeLog log;
     private final KvStore kv;
@@ -28,10 +28,9 @@ final class ClosedReplicas {
         this.storeWriter = storeWriter;
     }
 
-    /// The closing of this replica was just written. `changedBounds`: its shard was split or
-    /// merged.
-    void add(ShardId shard, ReplicaId replica, boolean changedBounds) {
-        tickets.put(new ClosedReplica(shard, replica, changedBounds), log.lastTicket());
+    /// The closing of this replica was just written.
+    void add(ShardId shard, ReplicaId replica) {
+        tickets.put(new ClosedReplica(shard, replica), log.lastTicket());
     }
 
     boolean hasClosing(ShardId shard) {
@@ -50,7 +49,7 @@ final class ClosedReplicas {
                                     ended.shard(),
                                     ended.replica(),
                                     storeWriter.nextBatch());
-                            if (ended.changedBounds()) snapshots.scheduleCleanup(ended.shard());
+                            snapshots.scheduleCleanup(ended.shard());
                             return true;
                         });
     }

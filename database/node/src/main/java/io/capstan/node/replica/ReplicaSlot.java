@@ -118,6 +118,8 @@ public final class ReplicaSlot<M extends Message> {
     /// A state that is opened or installed may have garbage, and never get another entry.
     private boolean changed = true;
 
+    private boolean isClosed;
+
     /// Of all rows that it has read for requests and for its protocol.
     private long readBytes;
 
@@ -234,7 +236,13 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     public boolean runs() {
-        return actor.failure() == null;
+        return !isClosed && actor.failure() == null;
+    }
+
+    /// Work that was planned for it must not happen: its keys in the store may soon be those of the
+    /// node's next replica of the shard.
+    void close() {
+        isClosed = true;
     }
 
     /// Whether there are entries to apply now.

@@ -156,23 +156,15 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     }
 
     /// Neither the log nor the catalog may know the right half of a split yet. And a replica that
-    /// was closed just before the crash may still share its rows with a neighbour.
+    /// was closed just before the crash may still have its rows.
     private void recoverUnlisted(ShardId shard) {
         ReplicaId owner = StateGenerations.owner(kv.latest(), shard).orElse(null);
-        if (owner == null) {
-            if (wasSplitOrMerged(shard)) snapshots.scheduleCleanup(shard);
-            return;
-        }
-
-        ShardStore store = ShardStore.open(kv, shard, owner, rows.of(shard)).orElseThrow();
-        if (!hasChangedBounds(store)) return;
-        if (isClosed(shard, owner)) closedReplicas.add(shard, owner, true);
-        else open(Optional.of(store), shard, owner);
-    }
-
-    private boolean wasSplitOrMerged(ShardId shard) {
-        return catalog.shardState(shard) instanceof ShardState.Merged
-                || catalog.shard(shard).filter(row -> BoundsVersion.of(row) > 0).isPresent();
+        if (owner == null) snapshots.scheduleCleanup(shard);
+        else if (isClosed(shard, owner)) closedReplicas.add(shard, owner);
+        else
+            ShardStore.open(kv, shard, owner, rows.of(shard))
+                    .filter(Replicas::hasChangedBounds)
+                    .ifPresent(store -> open(Optional.of(store), shard, owner));
     }
 
     private static boolean hasChangedBounds(ShardStore store) {
@@ -296,9 +288,10 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
 
     private void close(ReplicaSlot<?> slot) {
         open.remove(slot.shard());
+        slot.close();
         storeWriter.forget(slot);
         logWriter.close(slot.shard(), slot.replica());
-        closedReplicas.add(slot.shard(), slot.replica(), hasChangedBounds(slot.store));
+        closedReplicas.add(slot.shard(), slot.replica());
         snapshots.forget(slot);
         pending.checkAgain();
     }
@@ -354,7 +347,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
             close(slot);
         } else if (!isClosed(shard, former)) {
             logWriter.close(shard, former);
-            closedReplicas.add(shard, former, false);
+            closedReplicas.add(shard, former);
         }
     }
 
