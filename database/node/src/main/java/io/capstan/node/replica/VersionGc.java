@@ -7,6 +7,7 @@ import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.time.HybridTime;
@@ -20,9 +21,11 @@ import io.capstan.storage.shard.StoreJob;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +90,7 @@ public final class VersionGc implements HostPart {
     private final ClusterVersion version;
     private final Map<ReplicaSlot<?>, ShardRun> runs = new LinkedHashMap<>();
     private final Map<ReplicaSlot<?>, HybridTime> nextExpiries = new LinkedHashMap<>();
+    private final Set<ReplicaSlot<?>> withoutHorizon = new LinkedHashSet<>();
     private Predicate<TableId> keepsDeletions = _ -> false;
     private long nextRunNanos = Long.MAX_VALUE;
     private @Nullable OpenStep open;
@@ -111,10 +115,32 @@ public final class VersionGc implements HostPart {
         ShardRun run = runs.get(slot);
         if (run == null) {
             schedule(slot, nowNanos, slot.stableMutations());
+            if (lacksHorizon(slot)) {
+                withoutHorizon.add(slot);
+                nextRunNanos = Math.min(nextRunNanos, nowNanos);
+            }
         } else {
             run.lastChangeNanos = nowNanos;
             run.stableAtLastChange = slot.stableMutations();
         }
+    }
+
+    private boolean lacksHorizon(ReplicaSlot<?> slot) {
+        return version.allows(Feature.GC_HORIZON)
+                && slot.memory == null
+                && slot.policy().has(Trait.TRANSACTIONS)
+                && slot.store.rows().gcHorizon().isEmpty();
+    }
+
+    /// Without a record, a restart, split or merge before the first scan would have to assume that
+    /// held versions are gone.
+    private void recordFirstHorizons() {
+        for (ReplicaSlot<?> slot : withoutHorizon) if (slot.runs()) recordHorizon(slot);
+        withoutHorizon.clear();
+    }
+
+    private void recordHorizon(ReplicaSlot<?> slot) {
+        slot.store.rows().recordGcHorizon(slot.versionsSince(), version, store.nextBatch());
     }
 
     /// The table's `version_age` is changing: the planned scan may be too early or too late.
@@ -159,6 +185,7 @@ public final class VersionGc implements HostPart {
             nextRunNanos = nowNanos + PAUSE_NANOS;
             return;
         }
+        recordFirstHorizons();
         if (open != null) {
             nextRunNanos = open.nextNanos;
             endStep(open, nowNanos);
@@ -247,7 +274,7 @@ public final class VersionGc implements HostPart {
             run.wasHeldBack |= horizon.isAfter(held);
             horizon = HybridTime.min(horizon, held);
             slot.versionsRemovedUntil(horizon);
-            slot.store.rows().recordGcHorizon(slot.versionsSince(), version, store.nextBatch());
+            recordHorizon(slot);
         }
         return horizon;
     }

@@ -21,6 +21,7 @@ import io.capstan.core.transaction.RowsToRead;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
+import io.capstan.storage.shard.StateGenerations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,9 +45,13 @@ class VersionHoldTest {
     @BeforeEach
     void writeTheVersionToHold() {
         world.awaitCatalog();
+        createAndWrite("t", Duration.ofSeconds(5));
+    }
+
+    private void createAndWrite(String name, Duration pause) {
         Map<String, String> options = new TreeMap<>(Map.of("shards", "1", "version_age", "1s"));
-        table = client.createTable(anyNode(), "t", PolicyOptions.parse(options).orElseThrow());
-        world.run(Duration.ofSeconds(5));
+        table = client.createTable(anyNode(), name, PolicyOptions.parse(options).orElseThrow());
+        world.run(pause);
         var written = (Outcome.Done) client.put(anyNode(), table, "row", "held");
         snapshot = written.stamp();
         shard = written.shard();
@@ -68,6 +73,10 @@ class VersionHoldTest {
 
     @Test
     void aHoldOutlastsASplitAndAMerge() {
+        holdThroughSplitAndMerge();
+    }
+
+    private void holdThroughSplitAndMerge() {
         hold(Duration.ofHours(1), List.of(table));
         client.administer(
                 anyNode(), ShardId.NONE, new AdminOperation.SplitTable(table, Bytes.utf8("row")));
@@ -83,6 +92,25 @@ class VersionHoldTest {
         Outcome.Done merged = (Outcome.Done) readSnapshot();
         assertThat(merged.shard()).isEqualTo(shard);
         assertThat(merged.toString()).contains("held");
+    }
+
+    @Test
+    void aHoldOutlastsASplitBeforeTheFirstCleanup() {
+        createAndWrite("young", Duration.ofSeconds(1));
+        world.run(Duration.ofMillis(1_500));
+
+        holdThroughSplitAndMerge();
+    }
+
+    /// A replica that the node gets later may have the same keys in the store.
+    @Test
+    void aClosedReplicaLeavesNothingAndDoesNoCleanupThatWasDue() {
+        client.put(anyNode(), table, "row", "newer");
+        client.administer(anyNode(), ShardId.NONE, new AdminOperation.DropTable("t"));
+        world.run(LONG_AFTER_VERSION_AGE);
+
+        for (TestNode node : world.nodes())
+            assertThat(StateGenerations.shardsWithKeys(node.store.latest())).doesNotContain(shard);
     }
 
     @Test
