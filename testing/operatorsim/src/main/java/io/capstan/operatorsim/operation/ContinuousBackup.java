@@ -152,7 +152,9 @@ final class ContinuousBackup {
         Map<TableEntry, List<SavedRow>> rows =
                 new TreeMap<>(Comparator.comparing(TableEntry::name));
         for (TableEntry table : snapshot.tables())
-            if (snapshot.isPointInTime(table) && !table.gateway().equals(Optional.of("cql")))
+            if (snapshot.isPointInTime(table)
+                    && !table.gateway().equals(Optional.of("cql"))
+                    && hadItsName(client, table, snapshot.time()))
                 rows.put(table, lasting(snapshot.read(table), snapshot.time()));
         return new Witness(
                 snapshot.time(),
@@ -161,6 +163,14 @@ final class ContinuousBackup {
                         snapshot.tables().stream().map(TableEntry::id).sorted().toList(),
                         client.systemTable().get(CatalogKeys.NEXT_TABLE).map(Row::value),
                         client.systemTable().get(CatalogKeys.RECOVERED).map(Row::value)));
+    }
+
+    /// A snapshot has the present names, whatever its time.
+    private static boolean hadItsName(CapstanClient client, TableEntry table, HybridTime time) {
+        return client.systemTable()
+                .get(CatalogKeys.table(table.name()))
+                .filter(row -> !row.version().isAfter(time))
+                .isPresent();
     }
 
     private static List<SavedRow> lasting(RowCursor cursor, HybridTime time) {
