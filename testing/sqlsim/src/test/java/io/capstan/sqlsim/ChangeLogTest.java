@@ -185,6 +185,22 @@ class ChangeLogTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aNameThatTheLogNeverSawIsReported() {
+        with(() -> {
+            sql.execute("CREATE DATABASE brief");
+            put("sql.brief", "a row");
+            HybridTime between = mark();
+            sql.execute("ALTER DATABASE brief RENAME TO renamed");
+            HybridTime after = recorded();
+
+            assertThat(at(between).manifest().gaps())
+                    .singleElement()
+                    .matches(gap -> gap.text().contains("was named sql.renamed just after"));
+            assertThat(at(after).manifest().gaps()).isEmpty();
+        });
+    }
+
+    @Test
     void changesThatADropOrACopyHasTakenAreNamed() {
         with(() -> {
             create("other");

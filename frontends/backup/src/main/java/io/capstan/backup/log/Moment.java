@@ -85,7 +85,31 @@ public record Moment(Manifest manifest, BackupLocation files, List<String> damag
             HybridTime time,
             TableSelection selection,
             Optional<Manifest> base) {
-        Manifest backup = base.orElseGet(() -> lastBackup(target, time, selection));
+        Predicate<String> isWanted =
+                name -> selection.names().isEmpty() || selection.names().contains(name);
+        Manifest backup = base.orElseGet(() -> lastBackup(target, time, isWanted));
+        Moment moment = replay(target, scratch, time, selection, backup);
+        if (base.isPresent() || moment.manifest.hasAllTables()) return moment;
+
+        // All backups lack a database whose restore was given up, but have newer rows of others.
+        Manifest later = lastBackup(target, time, isWanted.and(name -> !moment.lacksAllOf(name)));
+        return later.time().isAfter(backup.time())
+                ? replay(target, scratch, time, selection, later)
+                : moment;
+    }
+
+    private boolean lacksAllOf(String name) {
+        return manifest.table(name).isEmpty()
+                && manifest.gaps().stream()
+                        .anyMatch(gap -> gap.isLeftOut() && gap.table().equals(name));
+    }
+
+    private static Moment replay(
+            BackupLocation target,
+            BackupLocation scratch,
+            HybridTime time,
+            TableSelection selection,
+            Manifest backup) {
         if (!backup.isScheduled() || backup.time().isAfter(time))
             throw new BackupException(
                     "%s is no scheduled backup from before %s; leave the id out",
@@ -126,17 +150,13 @@ public record Moment(Manifest manifest, BackupLocation files, List<String> damag
     }
 
     private static Manifest lastBackup(
-            BackupLocation target, HybridTime time, TableSelection selection) {
+            BackupLocation target, HybridTime time, Predicate<String> isWanted) {
         Supplier<Stream<Manifest>> earlier =
                 () ->
                         manifests(target)
                                 .filter(backup ->
                                         backup.isScheduled() && !backup.time().isAfter(time));
-        Predicate<Gap> matters =
-                gap ->
-                        gap.isLeftOut()
-                                && (selection.names().isEmpty()
-                                        || selection.names().contains(gap.table()));
+        Predicate<Gap> matters = gap -> gap.isLeftOut() && isWanted.test(gap.table());
         return earlier.get()
                 .filter(backup -> backup.gaps().stream().noneMatch(matters))
                 .findFirst()

@@ -57,6 +57,7 @@ final class MomentTables {
                     each,
                     (one, other) -> rank(other) > rank(one) ? other : one);
         logged.forEach(this::add);
+        all.forEach(this::noteUnknownName);
         for (SavedTable table : List.copyOf(tables.values()))
             if (SavedSqlCatalog.isIn(table.name())) checkDatabase(table);
         if (logged.keySet().stream().map(this::group).anyMatch(CQL::equals)) addCql();
@@ -94,6 +95,27 @@ final class MomentTables {
                 List.copyOf(tables.values()),
                 List.copyOf(gaps),
                 replay.settings());
+    }
+
+    /// The log has only the name that a new database had at the end of the segment.
+    private void noteUnknownName(LoggedTable table) {
+        String name = table.table().name();
+        if (!SavedSqlCatalog.isIn(name)
+                || !table.mayBeCreatedAfter(time)
+                || replay.table(table.id()).filter(its -> counted(its).rows() > 0).isEmpty())
+            return;
+        String outcome =
+                table.equals(logged.get(name))
+                        ? "has that name already"
+                        : "is left out, because another had that name";
+        gaps.add(
+                new Gap(
+                        name,
+                        false,
+                        "a new database was named "
+                                + name
+                                + " just after this time, and "
+                                + outcome));
     }
 
     private int rank(LoggedTable table) {

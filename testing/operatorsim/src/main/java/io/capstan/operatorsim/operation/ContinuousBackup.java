@@ -227,7 +227,12 @@ final class ContinuousBackup {
                             .options()
                             .equals(saved.get().options());
         boolean mayBeUnusedKeyspace = !TableSelection.nameFor(table.name()).equals(table.name());
-        return mayBeUnusedKeyspace
+        boolean mayHaveLaterName =
+                table.name().startsWith("sql.copy")
+                        && moment.gaps().stream()
+                                .anyMatch(gap -> gap.text().startsWith("a new database was named"));
+        return mayHaveLaterName
+                || mayBeUnusedKeyspace
                 || lacksUnseenTable
                 || refused.contains(TableSelection.nameFor(table));
     }
