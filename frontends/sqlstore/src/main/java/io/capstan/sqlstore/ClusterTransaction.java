@@ -187,6 +187,11 @@ final class ClusterTransaction implements KvTransaction {
     }
 
     @Override
+    public void requireSameKeyspace(String name) {
+        keyspaces.runOnAnyThread(() -> tables.requireSame(name));
+    }
+
+    @Override
     public Optional<KvTickets> takeTickets(String keyspace, Bytes key, int count) {
         if (!keyspaces.version.has(Feature.READ_EXTRAS)) return Optional.empty();
         TransactionResult.RowsRead read =

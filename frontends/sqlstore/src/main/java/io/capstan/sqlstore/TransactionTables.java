@@ -18,11 +18,18 @@ final class TransactionTables {
         Table table = tables.get(name);
         if (table != null) return table;
         String main = Keyspaces.mainOf(name);
-        Table database = main.equals(name) ? null : get(main);
+        if (!main.equals(name)) {
+            var _ = get(main);
+        }
         table = keyspaces.table(name);
-        if (database != null && !keyspaces.table(main).id().equals(database.id()))
-            throw Keyspaces.replaced(main);
+        requireSame(main);
         tables.put(name, table);
         return table;
+    }
+
+    void requireSame(String name) {
+        Table used = tables.get(name);
+        if (used != null && !keyspaces.table(name).id().equals(used.id()))
+            throw Keyspaces.replaced(name);
     }
 }

@@ -80,6 +80,10 @@ public interface KvTransaction {
         return getAll(keyspace, keys);
     }
 
+    /// Fails with `SERIALIZATION` if the node's new transactions find another keyspace by this
+    /// name.
+    default void requireSameKeyspace(String name) {}
+
     /// Takes `count` tickets for the key, outside the transaction. Empty if the store has none.
     default Optional<KvTickets> takeTickets(String keyspace, Bytes key, int count) {
         return Optional.empty();

@@ -212,6 +212,11 @@ final class TrackedTransaction implements KvTransaction {
     }
 
     @Override
+    public void requireSameKeyspace(String name) {
+        store.requireSameKeyspace(name);
+    }
+
+    @Override
     public Optional<KvTickets> takeTickets(String keyspace, Bytes key, int count) {
         return store.takeTickets(keyspace, key, count);
     }

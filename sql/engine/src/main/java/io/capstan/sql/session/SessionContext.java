@@ -512,7 +512,13 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
                 drawn.next(
                         new DrawnValues.Source(sequenceOid, catalog.version()),
                         () -> sequences.draw(sequence, transaction().store()));
+        requireSameDatabase();
         return sequences.use(sequence, value);
+    }
+
+    /// Sequences use transactions of their own, which find the database by its present name.
+    void requireSameDatabase() {
+        transaction().store().requireSameKeyspace(database().keyspace());
     }
 
     DrawnValues drawn() {

@@ -118,7 +118,9 @@ final class SessionFunctions {
                         instanceof SequenceDefinition known
                 && context(call).sequences().isLocal(known))
             context(call).transaction().local().useLocalSequence();
-        return context(call).sequences().nextValue(sequence(call, "wU"));
+        long value = context(call).sequences().nextValue(sequence(call, "wU"));
+        context(call).requireSameDatabase();
+        return value;
     }
 
     private static long lastValue(Arguments call) {
@@ -135,6 +137,7 @@ final class SessionFunctions {
         if (!SchemaDefinition.isTemporary(call.int8(0))) context(call).requireReadWrite("setval()");
         SessionContext context = context(call);
         SequenceDefinition sequence = sequence(call, "w");
+        context.requireSameDatabase();
         context.sequences().set(sequence, new SequenceCounter(call.int8(1), called));
         if (context.sequences().isLocal(sequence))
             NodeRefresh.announce(context, LocalSequences.Change.VOIDS_VALUES);
