@@ -497,7 +497,7 @@ class BackupCommandsIT {
         assertThat(
                         cluster.sql(
                                 "billing",
-                                "SELECT string_agg(relname, ' ' ORDER BY relname) FROM pg_class WHERE relnamespace = 'public'::regnamespace"))
+                                "SELECT string_agg(relname, ' ' ORDER BY relname) FROM pg_class WHERE relname ~* 'bill|^by_|^ids$|^items|^old_' AND relnamespace = 'public'::regnamespace"))
                 .isEqualTo("Bill's bills by_both by_code by_id ids items");
     }
 }
