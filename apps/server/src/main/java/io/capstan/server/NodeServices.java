@@ -123,6 +123,7 @@ final class NodeServices {
                 node.name(),
                 node.local,
                 node.host,
+                node.memory,
                 node.settings.jobDestinations(),
                 node.security,
                 node.secrets);

@@ -3,6 +3,7 @@ package io.capstan.postgres;
 import io.capstan.core.Bytes;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.sql.api.ParsedStatement;
+import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;
@@ -10,6 +11,9 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.UnreadValue;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the messages that take a statement through its steps one by one: Parse, Bind, Describe,
@@ -20,6 +24,9 @@ final class ExtendedQueries {
     private final Statements statements;
     private final Portals portals;
     private final MessageWriter out;
+
+    /// By the oids of built-in functions, which bounds them.
+    private final Map<Integer, PreparedStatement> calls = new TreeMap<>();
 
     /// What [#prepareShort] has prepared for [#parse].
     private @Nullable PreparedStatement preparedShort;
@@ -131,6 +138,26 @@ final class ExtendedQueries {
             }
         }
         return parameters;
+    }
+
+    /// FunctionCall, with which drivers use large objects.
+    void call(MessageBody body) {
+        PreparedStatement statement = calls.computeIfAbsent(body.i32(), session::prepareCall);
+        @Nullable Object[] arguments = readParameters(body, "", statement.parameterTypes());
+        var format = new FormatCodes(List.of(body.u16() != 0));
+        body.expectEnd();
+        Portal portal = statement.bind(arguments);
+        try {
+            portal.markLastBeforeSync();
+            Object result = Objects.requireNonNull(portal.next())[0];
+            SqlType type = statement.columns().orElseThrow().getFirst().type();
+            Bytes encoded =
+                    result == null ? null : format.encode(0, type, result, session.typeContext());
+            session.sync();
+            out.functionCallResponse(encoded);
+        } finally {
+            portal.close();
+        }
     }
 
     boolean describesAtOnce(MessageBody body, boolean unnamedExecuteFollows) {

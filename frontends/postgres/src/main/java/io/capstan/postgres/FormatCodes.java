@@ -53,7 +53,7 @@ record FormatCodes(List<Boolean> binary) {
     Bytes encode(int index, SqlType type, Object value, TypeContext context) {
         return isBinary(index)
                 ? BinaryFormat.encode(type, value, context)
-                : Bytes.utf8(TextFormat.format(type, value, context));
+                : TextFormat.encode(type, value, context);
     }
 
     Object decode(int index, SqlType type, Bytes value, TypeContext context) {

@@ -45,6 +45,12 @@ final class InputDeadline {
         wait = Wait.NONE;
     }
 
+    /// The node waits, not its client.
+    void wakeSoon() {
+        restart();
+        connection.setDeadline(1);
+    }
+
     void stop() {
         restart();
         connection.setDeadline(ClientConnection.NO_DEADLINE);

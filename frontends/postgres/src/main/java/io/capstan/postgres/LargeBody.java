@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.type.ValueLimits;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,36 +14,71 @@ import org.jspecify.annotations.Nullable;
 final class LargeBody {
     /// A larger message is skipped and answered with 54000. `COPY` data is exempt: it is read in
     /// pieces.
-    static final int MAX_MESSAGE_BYTES = 32 << 20;
+    static final int MAX_MESSAGE_BYTES = 2 * ValueLimits.MAX_LENGTH + (1 << 20);
+
+    /// A larger message also needs credit for a copy. It waits until the node has room for its
+    /// statement too, since only a few such statements fit at once.
+    private static final int HUGE_BYTES = 16 << 20;
+
+    private static final int MAX_STATEMENT_ROOM_BYTES = 128 << 20;
+
+    /// The connection's timer makes an attempt every 100 ms. The last asks only for the credit.
+    private static final int MAX_ATTEMPTS = 200;
 
     private static final int BLOCK_BYTES = 32 << 10;
 
     private final ClientConnection connection;
     private final int length;
-    private final @Nullable SqlException refusal;
+    private @Nullable SqlException refusal;
+    private int creditBytes;
+    private int attempts;
     private final List<byte[]> blocks = new ArrayList<>();
     private int collected;
 
     LargeBody(ClientConnection connection, int length) {
         this.connection = connection;
         this.length = length;
-        refusal = reserve(connection, length);
+        if (length > MAX_MESSAGE_BYTES)
+            refusal =
+                    new SqlException(
+                                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                                    "a message of "
+                                            + length
+                                            + " bytes exceeds the limit of "
+                                            + MAX_MESSAGE_BYTES)
+                            .withHint(
+                                    "A value has at most "
+                                            + (ValueLimits.MAX_LENGTH >> 20)
+                                            + " MiB. Send several smaller statements, or use COPY.");
     }
 
-    private static @Nullable SqlException reserve(ClientConnection connection, int bytes) {
-        if (bytes > MAX_MESSAGE_BYTES)
-            return new SqlException(
-                            SqlState.PROGRAM_LIMIT_EXCEEDED,
-                            "a message of "
-                                    + bytes
-                                    + " bytes exceeds the limit of "
-                                    + MAX_MESSAGE_BYTES)
-                    .withHint("Send several smaller statements, or use COPY.");
-        if (connection.reserve(bytes)) return null;
-        return new SqlException(
-                        SqlState.OUT_OF_MEMORY,
-                        "the node has no memory left for a message of " + bytes + " bytes")
-                .withHint("Retry when other large statements have ended.");
+    boolean awaitsCredit() {
+        return refusal == null && creditBytes == 0;
+    }
+
+    void askForCredit(boolean mayWait) {
+        if (!awaitsCredit()) return;
+        int needed = length > HUGE_BYTES ? 2 * length : length;
+        boolean isLast =
+                !mayWait
+                        || length <= HUGE_BYTES
+                        || ++attempts == MAX_ATTEMPTS
+                        || connection.isCancelled()
+                        || connection.endReason() != null;
+        int room = isLast ? 0 : Math.min(4 * length, MAX_STATEMENT_ROOM_BYTES);
+        if (connection.reserve(needed + room)) {
+            creditBytes = needed;
+            connection.release(room);
+        } else if (isLast) {
+            refusal =
+                    new SqlException(
+                                    SqlState.OUT_OF_MEMORY,
+                                    "the node has no memory left for a message of "
+                                            + length
+                                            + " bytes")
+                            .withHint(
+                                    "Retry when other large statements have ended, or raise the node's memory_budget.");
+        }
     }
 
     boolean needsMore() {
@@ -73,6 +109,6 @@ final class LargeBody {
     }
 
     void release() {
-        if (refusal == null) connection.release(length);
+        connection.release(creditBytes);
     }
 }

@@ -3,9 +3,11 @@ package io.capstan.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.serving.session.ClientConnection;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.stream.Stream;
 
 /// Collects outgoing messages, so that the answers to a pipeline leave in one write.
 ///
@@ -67,6 +69,15 @@ final class MessageBuffer {
         completeBytes = buffer.position();
         buffer.putInt(lengthAt, completeBytes - lengthAt);
         if (completeBytes >= FLUSH_BYTES) flush();
+    }
+
+    /// Sends a message whose body has these parts, without collecting it. Only in the pool.
+    void send(char type, int bodyBytes, Stream<Bytes> parts) {
+        flush();
+        connection.writePart(
+                new WireWriter(1 + Integer.BYTES).u8(type).i32(Integer.BYTES + bodyBytes).take());
+        parts.forEach(connection::writePart);
+        connection.write(Bytes.EMPTY);
     }
 
     void flush() {

@@ -76,7 +76,8 @@ final class MessageHandler {
                 offer.make(session::offerSync);
                 yield true;
             }
-            case FLUSH, FUNCTION_CALL, COPY_DATA, COPY_DONE, COPY_FAIL, TERMINATE -> true;
+            case FUNCTION_CALL -> false;
+            case FLUSH, COPY_DATA, COPY_DONE, COPY_FAIL, TERMINATE -> true;
         };
     }
 
@@ -93,7 +94,7 @@ final class MessageHandler {
             case CLOSE -> extended.close(in.body());
             case FLUSH -> out.flush();
             case SYNC -> session.sync();
-            case FUNCTION_CALL -> throw SqlException.unsupported("the fast-path function call");
+            case FUNCTION_CALL -> extended.call(in.body());
             // A client goes on sending the data of a COPY until it reads that the COPY has failed.
             case COPY_DATA, COPY_DONE, COPY_FAIL, TERMINATE -> {}
         }

@@ -74,7 +74,8 @@ final class MessageLoop {
             throw new ConnectionEnded(ConnectionEnded.Reason.CLOSED);
         if (!connection.isWritable()) return null;
         current = next();
-        if (current == null) deadline.awaitInput(in.isBetweenMessages());
+        if (in.awaitsCredit()) deadline.wakeSoon();
+        else if (current == null) deadline.awaitInput(in.isBetweenMessages());
         else deadline.stop();
         if (current == null) notifications.sendIfIdle();
         else notifications.stop();
@@ -106,7 +107,7 @@ final class MessageLoop {
             if (type == MessageType.TERMINATE)
                 throw new ConnectionEnded(ConnectionEnded.Reason.CLOSED);
             if (!skipUntilSync || type == MessageType.SYNC)
-                return !type.needsBody() || in.collectBody() ? type : null;
+                return !type.needsBody() || in.collectBody(true) ? type : null;
             in.finishMessage();
             deadline.restart();
         }

@@ -77,7 +77,7 @@ final class MessageReader {
     }
 
     /// Takes what has arrived of the body, and returns whether [#body] can be called.
-    boolean collectBody() {
+    boolean collectBody(boolean mayAwaitCredit) {
         if (smallBody != null) return true;
         if (largeBody == null && unreadBodyBytes <= SMALL_BYTES) {
             if (!has(unreadBodyBytes)) return false;
@@ -85,8 +85,14 @@ final class MessageReader {
             return true;
         }
         if (largeBody == null) largeBody = new LargeBody(connection, unreadBodyBytes);
+        largeBody.askForCredit(mayAwaitCredit);
+        if (awaitsCredit()) return false;
         while (largeBody.needsMore() && has(1)) largeBody.add(takeBodyPiece());
         return !largeBody.needsMore();
+    }
+
+    boolean awaitsCredit() {
+        return largeBody != null && largeBody.awaitsCredit();
     }
 
     boolean isBodyLarge() {
@@ -117,7 +123,7 @@ final class MessageReader {
     }
 
     MessageBody awaitBody() {
-        while (!collectBody()) append(connection.awaitRead(MESSAGE_TIMEOUT_MILLIS));
+        while (!collectBody(false)) append(connection.awaitRead(MESSAGE_TIMEOUT_MILLIS));
         return body();
     }
 

@@ -42,8 +42,8 @@ enum MessageType {
     /// Whether the body is read outside `COPY`. Other bodies are skipped.
     boolean needsBody() {
         return switch (this) {
-            case QUERY, PARSE, BIND, DESCRIBE, EXECUTE, CLOSE -> true;
-            case FLUSH, SYNC, COPY_DATA, COPY_DONE, COPY_FAIL, FUNCTION_CALL, TERMINATE -> false;
+            case QUERY, PARSE, BIND, DESCRIBE, EXECUTE, CLOSE, FUNCTION_CALL -> true;
+            case FLUSH, SYNC, COPY_DATA, COPY_DONE, COPY_FAIL, TERMINATE -> false;
         };
     }
 

@@ -10,13 +10,15 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.notification.Notification;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
+import io.capstan.sql.type.ValueLimits;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes the server's messages. Each method has the name of its message in the protocol.
 final class MessageWriter {
     /// A larger row is the error 54000.
-    static final int MAX_ROW_BYTES = 128 << 20;
+    static final int MAX_ROW_BYTES = 2 * ValueLimits.MAX_ROW_BYTES + (1 << 20);
 
     private final MessageBuffer out;
     private boolean isFlushDue;
@@ -132,6 +134,10 @@ final class MessageWriter {
             List<ResultColumn> columns,
             FormatCodes formats,
             TypeContext context) {
+        if (LargeRow.isLarge(row)) {
+            new LargeRow(row, columns, formats, context).sendTo(out);
+            return;
+        }
         out.begin('D').i16(columns.size());
         long rowBytes = 0;
         for (int i = 0; i < columns.size(); i++) {
@@ -142,13 +148,28 @@ final class MessageWriter {
             }
             Bytes encoded = formats.encode(i, columns.get(i).type(), value, context);
             rowBytes += encoded.length();
-            if (rowBytes > MAX_ROW_BYTES)
-                throw new SqlException(
-                        SqlState.PROGRAM_LIMIT_EXCEEDED,
-                        "a result row exceeds the limit of " + MAX_ROW_BYTES + " bytes");
+            checkRowBytes(rowBytes);
             out.i32(encoded.length()).bytes(encoded);
         }
         out.end();
+    }
+
+    static void checkRowBytes(long bytes) {
+        if (bytes > MAX_ROW_BYTES)
+            throw new SqlException(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "a result row exceeds the limit of " + MAX_ROW_BYTES + " bytes");
+    }
+
+    void functionCallResponse(@Nullable Bytes result) {
+        if (result == null) out.begin('V').i32(-1).end();
+        else if (result.length() <= LargeRow.PIECE_LENGTH)
+            out.begin('V').i32(result.length()).bytes(result).end();
+        else
+            out.send(
+                    'V',
+                    Integer.BYTES + result.length(),
+                    Stream.of(LargeRow.int32(result.length()), result));
     }
 
     void copyInResponse(boolean binary, int columnCount) {
@@ -167,7 +188,8 @@ final class MessageWriter {
     }
 
     void copyData(Bytes data) {
-        out.begin('d').bytes(data).end();
+        if (data.length() > LargeRow.PIECE_LENGTH) out.send('d', data.length(), Stream.of(data));
+        else out.begin('d').bytes(data).end();
     }
 
     void copyDone() {

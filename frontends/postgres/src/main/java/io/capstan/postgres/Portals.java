@@ -13,7 +13,7 @@ final class Portals {
     static final int MAX_PORTALS = 256;
 
     /// The most parameter bytes that a named portal may bring the total to; beyond it, 54000.
-    static final int MAX_TOTAL_BYTES = 32 << 20;
+    static final int MAX_TOTAL_BYTES = LargeBody.MAX_MESSAGE_BYTES;
 
     private final Map<String, OpenPortal> named = new LinkedHashMap<>();
 

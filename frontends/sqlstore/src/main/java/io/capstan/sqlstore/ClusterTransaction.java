@@ -174,6 +174,22 @@ final class ClusterTransaction implements KvTransaction {
     }
 
     @Override
+    public List<@Nullable Bytes> getUnchecked(String keyspace, List<Bytes> keys, boolean newest) {
+        return valuesOf(
+                keys,
+                keyspaces.call(() ->
+                        waiter.await(
+                                transaction.getUncheckedAsync(
+                                        tables.get(keyspace), keys, newest))));
+    }
+
+    @Override
+    public void deleteUnchecked(String keyspace, Bytes key) {
+        delete(keyspace, key);
+        keyspaces.runOnAnyThread(() -> transaction.leaveUnchecked(tables.get(keyspace), key));
+    }
+
+    @Override
     public KvPage scan(KvScan scan) {
         waiter.requireThread();
         return readPage(scan, Bytes.EMPTY);

@@ -27,6 +27,7 @@ import io.capstan.sqlsim.program.EventLog;
 import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.IndexBuilds;
 import io.capstan.sqlsim.program.KeptLocks;
+import io.capstan.sqlsim.program.LargeDocuments;
 import io.capstan.sqlsim.program.ListAppend;
 import io.capstan.sqlsim.program.LoneRegion;
 import io.capstan.sqlsim.program.ManyRows;
@@ -132,6 +133,7 @@ final class SqlLoad implements ClientLoad {
                 hasDirectories
                         || hasAvailableTables
                         || checksFreshness
+                        || chosen == SqlPlan.Programs.VALUES
                         || chosen == SqlPlan.Programs.OBJECTS;
         if (checksLevels && !plan.hasOperator())
             world.setLocalities(place -> new Locality("", "z" + place));
@@ -145,6 +147,7 @@ final class SqlLoad implements ClientLoad {
                         case AVAILABLE -> List.of(new Votes(run), new AvailableCarts(run));
                         case LOOKUPS -> List.of(new Members());
                         case DROPS -> List.of(new ClearedBins(run));
+                        case VALUES -> List.of(new LargeDocuments());
                         case LOCKS -> List.of(new KeptLocks());
                         case FRESH ->
                                 List.of(
@@ -295,7 +298,9 @@ final class SqlLoad implements ClientLoad {
     private Program nextProgram() {
         if (hasAvailableTables && random.chance(BURSTS_ON_COUNTERS))
             return random.pick(programs.subList(1, 3));
-        if (convertsTables() || programs.get(1) instanceof ClearedBins) return programs.get(1);
+        if (convertsTables()
+                || programs.get(1) instanceof ClearedBins
+                || programs.get(1) instanceof LargeDocuments) return programs.get(1);
         if (checksFreshness && tenants.isEmpty() && random.chance(BURSTS_ON_COUNTERS))
             return programs.getLast();
         return tenants.isPresent() && random.chance(BURSTS_ON_TENANTS)

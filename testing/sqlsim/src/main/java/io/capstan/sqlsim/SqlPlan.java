@@ -25,6 +25,7 @@ import io.capstan.sqlsim.program.ClearedBins;
 import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.KeptLocks;
+import io.capstan.sqlsim.program.LargeDocuments;
 import io.capstan.sqlsim.program.LoneRegion;
 import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Members;
@@ -61,7 +62,7 @@ public record SqlPlan(
         Programs programs)
         implements ExternalWorkload {
     /// The usual programs, the [SessionPrograms], [KeptLocks], [Votes], [ConvertedTables],
-    /// [FreshCounters], [ClearedBins], [Members] or the [ObjectPrograms].
+    /// [FreshCounters], [ClearedBins], [LargeDocuments], [Members] or the [ObjectPrograms].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
@@ -71,6 +72,7 @@ public record SqlPlan(
         AVAILABLE("sql-available"),
         LEVELS("sql-levels"),
         DROPS("sql-drops"),
+        VALUES("sql-values"),
         LOOKUPS("sql-lookups"),
         OBJECTS("sql-objects");
 
@@ -159,6 +161,7 @@ public record SqlPlan(
                                     case AVAILABLE -> Votes.Mark.values();
                                     case LOOKUPS -> Members.Mark.values();
                                     case DROPS -> ClearedBins.Mark.values();
+                                    case VALUES -> LargeDocuments.Mark.values();
                                     case LOCKS -> KeptLocks.Mark.values();
                                     case FRESH -> FreshCounters.Mark.values();
                                     case LEVELS ->

@@ -101,6 +101,7 @@ final class SimOptions {
                             + " 'sql-available' for quorum and multi-primary tables;"
                             + " 'sql-fresh' for reads just after other nodes' commits;"
                             + " 'sql-lookups' for lookups by index and inserts;"
+                            + " 'sql-values' for values in chunks and large objects;"
                             + " 'sql-drops' for ranges that are dropped and written again;"
                             + " 'sql-objects' for triggers, partitions and other objects;"
                             + " 'programs' for shard programs; 'dynamodb', 'cql' and 'etcd' for gateways;"

@@ -18,6 +18,7 @@ import io.capstan.core.secret.SecretHolder;
 import io.capstan.core.secret.SecretKeys;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.node.control.StandingLeases;
 import io.capstan.node.host.Host;
 import io.capstan.server.port.network.EventLoops;
@@ -53,6 +54,7 @@ public final class NodeJobs implements NodeService {
             String name,
             LocalNode local,
             Host host,
+            NodeMemory memory,
             Destinations destinations,
             Optional<NodeSecurity> security,
             Supplier<SecretKeys> keys) {
@@ -72,6 +74,7 @@ public final class NodeJobs implements NodeService {
         works.add(
                 new SinkWork(
                         node,
+                        memory,
                         new SinkTargets(destinations, Long.toHexString(host.cluster().value())),
                         new OwnerRights(node, security)));
         service =

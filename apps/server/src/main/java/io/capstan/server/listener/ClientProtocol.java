@@ -27,4 +27,9 @@ public interface ClientProtocol {
     default boolean allowsSessionLoops() {
         return false;
     }
+
+    /// Memory for large messages that are being read or carried out; beyond it, they are refused.
+    default int creditBytes() {
+        return 128 << 20;
+    }
 }

@@ -31,6 +31,7 @@ final class ConnectionOutput {
     // Guarded by this:
     private final ArrayDeque<Bytes> queue = new ArrayDeque<>(1);
     private boolean isClosed;
+    private boolean isWithinMessage;
     private boolean isDrainScheduled;
     private final AtomicLong queuedBytes = new AtomicLong();
 
@@ -55,6 +56,15 @@ final class ConnectionOutput {
         } else {
             addAndWait(bytes);
         }
+    }
+
+    synchronized void setWithinMessage(boolean within) {
+        isWithinMessage = within;
+    }
+
+    /// Leaves it out while a thread writes a message in parts. Only on the loop.
+    synchronized void writeBetweenMessages(Bytes message) {
+        if (!isWithinMessage) write(message);
     }
 
     /// From now on only the loop writes. All that its waiting tasks write leaves in one system

@@ -28,9 +28,6 @@ public final class OpenConnections {
     /// When the node stops, running statements have this long to finish, and as long to roll back.
     static final Duration GRACE = Duration.ofSeconds(1);
 
-    /// Memory for large messages that are being read or carried out; beyond it, they are refused.
-    private static final int CREDIT_BYTES = 128 << 20;
-
     private static final long POLL_NANOS = 5_000_000;
 
     private final ListenerSettings settings;
@@ -39,7 +36,7 @@ public final class OpenConnections {
     private final Optional<NodeSecurity> security;
     private final WorkerPool pool;
     private final Map<EventLoop, ConnectionTimer> timers = new ConcurrentHashMap<>();
-    private final Semaphore creditBytes = new Semaphore(CREDIT_BYTES);
+    private final Semaphore creditBytes;
 
     /// A connection stays until its socket is closed and its session has ended.
     private final Set<SocketConnection> all = ConcurrentHashMap.newKeySet();
@@ -57,6 +54,7 @@ public final class OpenConnections {
         this.settings = settings;
         this.protocol = protocol;
         this.refusals = refusals;
+        creditBytes = new Semaphore(protocol.creditBytes());
         pool = new WorkerPool("capstan-" + protocol.portName(), settings.maxThreads());
     }
 

@@ -224,6 +224,6 @@ final class SocketChannelHandler extends ChannelInboundHandlerAdapter {
         if (nextProbe.isSet() && !nextProbe.rings(nowNanos)) return;
         nextProbe.set(PROBE_NANOS);
         if (output.isWritable() && shared.hasSession(connection))
-            output.write(shared.protocol().harmlessMessage());
+            output.writeBetweenMessages(shared.protocol().harmlessMessage());
     }
 }

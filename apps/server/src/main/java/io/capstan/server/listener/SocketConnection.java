@@ -43,6 +43,7 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
     private volatile Requester requester = Requester.FOREGROUND;
     private volatile boolean cancelled;
     private volatile boolean hasClientLeft;
+    private volatile boolean isWithinMessage;
 
     // Only for the loop:
     private boolean batches;
@@ -94,6 +95,17 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
     public void write(Bytes messages) {
         if (batches && !chargeOutput(messages.length())) return;
         handler.output().write(messages);
+        if (isWithinMessage) {
+            isWithinMessage = false;
+            handler.output().setWithinMessage(false);
+        }
+    }
+
+    @Override
+    public void writePart(Bytes part) {
+        isWithinMessage = true;
+        handler.output().setWithinMessage(true);
+        handler.output().write(part);
     }
 
     /// For a session that has many requests in flight, and writes only on the loop. Its answers

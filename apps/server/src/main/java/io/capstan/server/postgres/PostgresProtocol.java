@@ -112,4 +112,10 @@ public final class PostgresProtocol implements ClientProtocol {
             default -> Optional.empty();
         };
     }
+
+    /// Only clients that have logged in get credit here, and one value can need 256 MiB of it.
+    @Override
+    public int creditBytes() {
+        return 1 << 30;
+    }
 }

@@ -205,7 +205,8 @@ final class RequestRules {
             else require(Grant.on(WRITE, table.name()));
         }
         switch (read.target()) {
-            case RowsToRead.Keys keys -> keys.keys().forEach(key -> require(READ, table, key));
+            case RowsToRead.Keys keys ->
+                    keys.keys().forEach(key -> readKey(table, key, read.lock().isPresent()));
             case RowsToRead.Page page -> {
                 requireRange(table, page.keys().from(), page.keys().until());
                 requireRange(table, page.start(), page.keys().until());
@@ -215,6 +216,16 @@ final class RequestRules {
             case RowsToRead.Recheck recheck ->
                     rows(table, new ReadWriteSet(recheck.keys(), recheck.pages(), List.of()));
         }
+    }
+
+    /// Whoever may follow a SQL table may read the chunks of its large values.
+    private void readKey(TableEntry table, Bytes key, boolean locks) {
+        SqlFeedGrants.rowsOfChunk(key)
+                .filter(rows ->
+                        !locks
+                                && !permissions.include(new Grant(READ, table.name(), key))
+                                && sqlFeeds.decides(table.name(), rows))
+                .ifPresentOrElse(rows -> follow(table, rows), () -> require(READ, table, key));
     }
 
     private void command(TableEntry table, Command command) {

@@ -15,6 +15,7 @@ import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.sql.access.FeedRights;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.parser.Identifiers;
@@ -205,6 +206,15 @@ public final class SqlFeedGrants {
         return isOfOneId
                 ? Optional.of(new Storage(keyspace, keys.from().intAt(0)))
                 : Optional.empty();
+    }
+
+    /// The keys of the table's rows, if this can be the stored key of one of its chunks.
+    static Optional<KeyRange> rowsOfChunk(Bytes stored) {
+        Bytes key = PartitionedKeys.original(stored);
+        int id = key.length() < StorageKeys.PREFIX_BYTES ? 0 : key.intAt(0);
+        if (id <= 0 || StorageKeys.ownerOf(id) == id) return Optional.empty();
+        Bytes rows = StorageKeys.prefix(StorageKeys.ownerOf(id));
+        return Optional.of(new KeyRange(rows, rows.prefixEnd()));
     }
 
     private static boolean isPrefix(KeyRange keys, Bytes prefix) {

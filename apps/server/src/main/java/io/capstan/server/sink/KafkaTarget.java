@@ -33,7 +33,7 @@ final class KafkaTarget implements SinkTarget {
     private static final int TIMEOUT_MILLIS = 15_000;
 
     /// A larger record is refused. It leaves room for the largest row, twice and escaped.
-    private static final int MAX_RECORD_BYTES = 64 << 20;
+    private static final int MAX_RECORD_BYTES = 1 << 30;
 
     /// The client splits a batch that the broker finds too large, but never parts a large record
     /// from a tiny one such as its tombstone: it tries until the commit times out. So after a

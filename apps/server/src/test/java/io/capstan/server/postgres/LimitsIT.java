@@ -61,7 +61,7 @@ class LimitsIT {
                 .matches("E:5400. Z:I");
         assertThat(client.query("select " + "(".repeat(10_000) + "1" + ")".repeat(10_000)))
                 .isEqualTo("E:54001 Z:I");
-        assertThat(client.query(" ".repeat(33 << 20))).isEqualTo("E:54000 Z:I");
+        assertThat(client.query(" ".repeat(130 << 20))).isEqualTo("E:54000 Z:I");
         assertThat(client.query("select 1")).contains("D:1");
     }
 

@@ -5,6 +5,7 @@ import io.capstan.core.Internal;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.FeedSpan;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
@@ -80,6 +81,20 @@ public final class FeedCursor {
                 spans.stream()
                         .map(span -> span.withTime(HybridTime.min(span.time(), time)))
                         .toList());
+    }
+
+    /// For a reader of a range table that takes the changes from here to `end` in the order of
+    /// their keys, and has come as far as `last`.
+    @Internal
+    public FeedCursor partWayTo(FeedCursor end, FeedChange last) {
+        Bytes next = last.key().concat(Bytes.wrap(new byte[1]));
+        List<FeedSpan> reached = FeedSpans.before(end.spans, last.key());
+        reached.add(
+                FeedSpan.completeUntil(
+                        new KeyRange(last.key(), next),
+                        last.isFromScan() ? end.startTime : last.time()));
+        reached.addAll(FeedSpans.from(spans, next));
+        return movedTo(end.startTime, reached);
     }
 
     FeedCursor movedTo(HybridTime start, List<FeedSpan> reached) {

@@ -186,6 +186,10 @@ public enum Feature {
     /// versions that they hold.
     STANDING_JOBS(14),
 
+    /// SQL rows that refer to values in chunks, and large objects. An older node could not read
+    /// them.
+    LARGE_VALUES(14),
+
     /// Removals of nodes that start moves and can be paused, and the jobs of front ends. An older
     /// node would fail those moves, and ignore a pause.
     MORE_JOBS(14);

@@ -85,7 +85,8 @@ public final class NodeMemory {
                 && keepIf(whole == null || whole.tryTakeFromReserve(bytes, takenBytes), bytes);
     }
 
-    private long reserveStartBytes() {
+    /// What large requests can get in all.
+    public long reserveStartBytes() {
         return limitBytes - limitBytes / RESERVE_DIVISOR;
     }
 

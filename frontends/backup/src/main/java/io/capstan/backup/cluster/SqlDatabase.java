@@ -5,6 +5,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.TablesById;
 import io.capstan.client.net.Transaction;
+import io.capstan.client.transaction.ScanPage;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -17,6 +18,7 @@ import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.sql.layout.CatalogRestore;
+import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.VersionCopy;
@@ -66,6 +68,20 @@ public final class SqlDatabase {
         return client.transact(
                 TransactionOptions.READ_ONLY.asLinearizable(),
                 tx -> SavedSqlCatalog.read(tx, main));
+    }
+
+    public boolean hasLargeObjects() {
+        ScanPage first =
+                client.transact(
+                        TransactionOptions.READ_ONLY.asLinearizable(),
+                        tx ->
+                                tx.page(
+                                        main,
+                                        LargeObject.PREFIX,
+                                        LargeObject.PREFIX.prefixEnd(),
+                                        1,
+                                        Bytes.EMPTY));
+        return !first.rows().isEmpty() || !first.more().isEmpty();
     }
 
     /// Waits for a running schema change, for as long as a transaction may.

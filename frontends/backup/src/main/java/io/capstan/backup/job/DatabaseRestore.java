@@ -15,6 +15,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.StoredTableNames;
@@ -152,8 +153,8 @@ final class DatabaseRestore {
         return !saved.includes(present);
     }
 
-    boolean hasTables() {
-        return !present.catalog().tables().isEmpty();
+    boolean mayHaveRows() {
+        return !present.catalog().tables().isEmpty() || live().hasLargeObjects();
     }
 
     /// Whether sessions may have written since it was checked.
@@ -227,7 +228,7 @@ final class DatabaseRestore {
     }
 
     private static Set<Integer> rowStorage(StoredCatalog stored) {
-        Set<Integer> ids = new TreeSet<>();
+        Set<Integer> ids = new TreeSet<>(List.of(LargeObject.STORAGE_ID));
         stored.catalog().tables().forEach(table -> ids.add(table.storage().id()));
         return ids;
     }

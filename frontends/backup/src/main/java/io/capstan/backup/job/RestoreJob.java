@@ -287,7 +287,7 @@ public final class RestoreJob {
         database.close();
         if (options.replace() || !wasOpen) return;
         if (database.hasOtherDefinitions()) throw hasOtherData(name);
-        if (!database.hasTables()) return;
+        if (!database.mayHaveRows()) return;
         existing.putAll(existingTables());
         tables.forEach((table, saved) -> {
             if (TableSelection.nameFor(table).equals(name) && existing.containsKey(table))

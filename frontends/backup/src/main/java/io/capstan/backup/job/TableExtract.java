@@ -9,6 +9,7 @@ import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import java.util.List;
@@ -39,6 +40,7 @@ public record TableExtract(SqlCatalog catalog, TableDefinition table, List<Saved
         Set<String> used = new TreeSet<>(List.of(main));
         for (TableDefinition each : catalog.withDescendants(table)) {
             storage.addAll(each.storageIds());
+            storage.add(StorageKeys.chunksOf(each.storage().id()));
             used.add(each.storage().keyspace().name());
         }
         if (!keyspaces.stream().map(SavedTable::name).toList().containsAll(used))

@@ -11,6 +11,7 @@ import io.capstan.core.feed.FeedCursor;
 import io.capstan.core.feed.FeedFollower;
 import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.id.ClusterId;
+import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -38,6 +39,9 @@ public final class Feed implements AutoCloseable {
     private @Nullable CompletableFuture<FeedBatch> awaited;
     private Runnable cancelTimeout = () -> {};
     private @Nullable CapstanException failure;
+
+    /// Until the next call, the reader may look up other rows as of the changes in its batch.
+    private HybridTime batchSince = HybridTime.MAX;
 
     private Feed(
             ClientEventLoop connection, TableEntry entry, FeedOptions options, Duration deadline) {
@@ -82,8 +86,17 @@ public final class Feed implements AutoCloseable {
         follower.failure().ifPresent(why -> end(table.explain(why)));
         if (failure != null) return;
         if (follower.isOpen()) opened.complete(this);
-        oldest.set(follower.oldestTime());
-        if (awaited != null) reader.take().ifPresent(this::deliver);
+        oldest.set(HybridTime.min(batchSince, follower.oldestTime()));
+        if (awaited != null) take();
+    }
+
+    private void take() {
+        HybridTime since = follower.oldestTime();
+        reader.take()
+                .ifPresent(batch -> {
+                    if (!batch.changes().isEmpty()) batchSince = since;
+                    deliver(batch);
+                });
     }
 
     /// Waits for changes or a later resolved time. After `timeout` it returns a batch without
@@ -103,7 +116,8 @@ public final class Feed implements AutoCloseable {
                 return batch;
             }
             awaited = batch;
-            reader.take().ifPresent(this::deliver);
+            batchSince = HybridTime.MAX;
+            take();
             if (!batch.isDone()) startTimeout(batch, timeout);
             return batch;
         });

@@ -348,6 +348,20 @@ public final class Transaction implements AutoCloseable {
         return port.start(() -> core.getAt(held, table.entry(), copy));
     }
 
+    /// See [TransactionCore#getUnchecked].
+    @Internal
+    public CompletionStage<Map<Bytes, Row>> getUncheckedAsync(
+            Table table, Collection<Bytes> keys, boolean newest) {
+        List<Bytes> copy = List.copyOf(keys);
+        return port.start(() -> core.getUnchecked(table.entry(), copy, newest));
+    }
+
+    /// See [TransactionCore#leaveUnchecked].
+    @Internal
+    public void leaveUnchecked(Table table, Bytes key) {
+        port.run(() -> core.leaveUnchecked(table.entry(), key));
+    }
+
     /// Makes this time the snapshot. Only for a transaction above READ COMMITTED, before its first
     /// read. A read fails with `CAP-1202` if the versions of that time are gone.
     public void readAt(HybridTime time) {

@@ -85,7 +85,9 @@ final class CommitSender {
         return reads.fetch(
                 table,
                 table.writtenKeys().stream()
-                        .filter(key -> !table.versions.containsKey(key))
+                        .filter(key ->
+                                !table.versions.containsKey(key)
+                                        && !table.uncheckedKeys.contains(key))
                         .toList(),
                 Optional.empty());
     }

@@ -129,7 +129,7 @@ final class StagingParts {
 
             HybridTime version = table.versions.remove(key);
             if (version != null) part.rows.add(new KeyRead(key, version));
-            else if (isNewRow) part.unread.add(key);
+            else if (isNewRow && !table.uncheckedKeys.contains(key)) part.unread.add(key);
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// What a transaction has read, locked and written in one table.
@@ -70,6 +71,9 @@ final class TableBuffer {
     final Map<Bytes, HybridTime> earlierVersions = new LinkedHashMap<>();
 
     final Set<PageRead> earlierPages = new LinkedHashSet<>();
+
+    /// Written keys that snapshot isolation need not read.
+    final Set<Bytes> uncheckedKeys = new TreeSet<>();
 
     /// How many of `locked` are older than the latest savepoint.
     int locksBeforeSavepoint;

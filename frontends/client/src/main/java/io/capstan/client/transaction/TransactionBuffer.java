@@ -272,6 +272,7 @@ final class TransactionBuffer {
         for (TableBuffer table : tables.values()) {
             reads += table.versions.size();
             table.writes.clear();
+            table.uncheckedKeys.clear();
             table.locked.clear();
             table.locksBeforeSavepoint = 0;
             table.pages.clear();

@@ -20,6 +20,7 @@ import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.WaitPolicy;
@@ -152,6 +153,30 @@ public final class TransactionCore {
     public Promise<Map<Bytes, Row>> getAt(
             HeldSnapshot held, TableEntry entry, Collection<Bytes> keys) {
         if (held.time.equals(HybridTime.ZERO)) return get(entry, keys);
+        return getAt(ReadTime.exactly(held.time), entry, keys);
+    }
+
+    /// The same for the present snapshot. With `newest`, or without a snapshot, the rows are no
+    /// older than any that it has seen. No commit checks them.
+    public Promise<Map<Bytes, Row>> getUnchecked(
+            TableEntry entry, Collection<Bytes> keys, boolean newest) {
+        return getAt(
+                newest || !reads.holdsSnapshot()
+                        ? ReadTime.atLeast(reads.latestRead())
+                        : ReadTime.exactly(reads.snapshot()),
+                entry,
+                keys);
+    }
+
+    /// Says that all writers of this written key also write another one, which shows their
+    /// conflicts.
+    public void leaveUnchecked(TableEntry entry, Bytes key) {
+        requireReady();
+        buffer.of(entry).uncheckedKeys.add(key);
+    }
+
+    private Promise<Map<Bytes, Row>> getAt(
+            ReadTime time, TableEntry entry, Collection<Bytes> keys) {
         return readStep(
                 true,
                 () -> {
@@ -159,11 +184,11 @@ public final class TransactionCore {
                     Map<Bytes, Row> rows = new LinkedHashMap<>();
                     List<Bytes> unknown = new ArrayList<>();
                     for (Bytes key : keys) {
-                        if (table.knowsAt(held.time, key))
+                        if (table.knowsAt(time.time(), key))
                             table.rowOf(key).ifPresent(row -> rows.put(key, row));
                         else unknown.add(key);
                     }
-                    return reads.fetchAt(held.time, table, unknown)
+                    return reads.fetchAt(time, table, unknown)
                             .then(found -> {
                                 rows.putAll(found);
                                 return staged.over(table, keys, rows);

@@ -94,6 +94,11 @@ final class TransactionReads {
         return !snapshot.equals(HybridTime.ZERO);
     }
 
+    /// Whether it has a snapshot whose versions the shards keep.
+    boolean holdsSnapshot() {
+        return readsAtSnapshot && hasSnapshot();
+    }
+
     HybridTime snapshot() {
         return snapshot;
     }
@@ -142,16 +147,14 @@ final class TransactionReads {
     }
 
     /// The committed rows of these keys at that time. No commit checks them.
-    Promise<Map<Bytes, Row>> fetchAt(HybridTime time, TableBuffer table, Collection<Bytes> keys) {
+    Promise<Map<Bytes, Row>> fetchAt(ReadTime time, TableBuffer table, Collection<Bytes> keys) {
         Map<Bytes, Row> found = new LinkedHashMap<>();
         TreeSet<Bytes> missing = new TreeSet<>(keys);
         return Promise.repeat(() -> {
             if (missing.isEmpty()) return Promise.of(Optional.of(found));
             TransactionQuery.Read query =
                     new TransactionQuery.Read(
-                            new RowsToRead.Keys(takeBatch(missing)),
-                            ReadTime.exactly(time),
-                            Optional.empty());
+                            new RowsToRead.Keys(takeBatch(missing)), time, Optional.empty());
             return requests.read(table.table.id(), query)
                     .map(outcome -> {
                         RowsRead read = (RowsRead) done(outcome).result();

@@ -37,6 +37,11 @@ public interface ClientConnection {
     /// Sends whole messages. In the pool it waits for a slow client, and throws [ConnectionEnded].
     void write(Bytes messages);
 
+    /// [#write] for bytes that end within a message. Nothing else is sent before its rest.
+    default void writePart(Bytes part) {
+        write(part);
+    }
+
     /// False while the client lags behind its answers. Only on the loop.
     boolean isWritable();
 

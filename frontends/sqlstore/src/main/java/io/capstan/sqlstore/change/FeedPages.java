@@ -68,7 +68,14 @@ public record FeedPages(CapstanClient client) implements SqlChanges {
         for (long bytes = 0; ; limit.check()) {
             SqlFeed.Batch batch;
             try {
-                batch = feed.next(POLL, wanted.hiddenColumns());
+                batch =
+                        feed.next(
+                                POLL,
+                                wanted.hiddenColumns(),
+                                needed -> {
+                                    wanted.memory().accept(needed);
+                                    return true;
+                                });
             } catch (CapstanException end) {
                 if (changes.isEmpty()) throw end;
                 return new Page(changes, feed.cursor(), resolved, true); // The next call fails.

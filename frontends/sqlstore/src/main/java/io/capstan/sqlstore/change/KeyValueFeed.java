@@ -21,6 +21,7 @@ import io.capstan.sql.type.json.JsonText;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /// The [KeyedFeed] of a key-value table, whose rows have the columns `key`, `value` and perhaps
 /// `expires`.
@@ -51,7 +52,7 @@ public record KeyValueFeed(String table, Feed feed) implements KeyedFeed {
     }
 
     @Override
-    public Batch take() {
+    public Batch take(LongPredicate memory) {
         FeedBatch batch = feed.next(Duration.ZERO);
         HybridTime scanTime = feed.cursor().startTime();
         String source = source();

@@ -3,6 +3,7 @@ package io.capstan.sqlstore.change;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.schema.SqlCatalog;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /// A feed for a receiver that keeps rows by the texts of their keys. Its keys keep their form, and
@@ -23,8 +24,9 @@ public interface KeyedFeed extends AutoCloseable {
         void requireSqlTable(String user, String database, SqlCatalog known, int oid);
     }
 
-    /// What has arrived. Throws once the feed has ended.
-    Batch take();
+    /// What has arrived. `memory` grants the bytes for large values. Throws once the feed has
+    /// ended.
+    Batch take(LongPredicate memory);
 
     /// Present once the feed has delivered all up to a `TRUNCATE` or the like.
     Optional<Restart> restart();

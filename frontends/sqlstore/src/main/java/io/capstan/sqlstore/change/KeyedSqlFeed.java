@@ -8,6 +8,7 @@ import io.capstan.sql.access.Rights;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /// The [KeyedFeed] of a SQL table.
 public record KeyedSqlFeed(String database, SqlFeed feed) implements KeyedFeed {
@@ -35,8 +36,8 @@ public record KeyedSqlFeed(String database, SqlFeed feed) implements KeyedFeed {
     }
 
     @Override
-    public Batch take() {
-        return feed.nextChanges(Duration.ZERO, _ -> false);
+    public Batch take(LongPredicate memory) {
+        return feed.nextChanges(Duration.ZERO, _ -> false, memory);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.function.json.JsonConstruction;
+import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
@@ -74,18 +75,35 @@ final class RowEnvelope {
                 .map(part -> table.column(part.column()));
     }
 
+    /// Adds the values in chunks that [#of] needs. The row after the change is current at `time`.
+    void addLargeValues(FeedChange change, HybridTime time, ChangedValues large) {
+        change.row().ifPresent(row -> addLargeValues(row, time, large));
+        change.previous().ifPresent(row -> addLargeValues(row, time.previous(), large));
+    }
+
+    private void addLargeValues(Row row, HybridTime time, ChangedValues large) {
+        if (!ChunkedValue.anyIn(row.value())) return;
+        Bytes key = PartitionedKeys.original(row.key());
+        if (!key.startsWith(prefix)) return;
+        for (ChunkedValue value :
+                ChunkedValue.allIn(table.storage().keyspace().name(), key, row.value()))
+            if (table.position(value.column()) >= 0)
+                large.add(value, table.column(value.column()).type(), time);
+    }
+
     /// Empty if the change is of no row of the table: of an index entry among its partitions, of a
     /// copy of a version row, or of a row that one transaction has inserted and deleted.
-    Optional<RowChange> of(FeedChange change, HybridTime time, IntPredicate hiddenColumns) {
+    Optional<RowChange> of(
+            FeedChange change, HybridTime time, IntPredicate hiddenColumns, ChangedValues large) {
         Bytes key = PartitionedKeys.original(change.key());
         Optional<Row> before = change.previous().filter(RowEnvelope::isRow);
         Optional<Row> after = change.row().filter(RowEnvelope::isRow);
         if (!key.startsWith(prefix) || (before.isEmpty() && after.isEmpty()))
             return Optional.empty();
         Optional<@Nullable Object[]> old =
-                before.map(row -> format.decode(key, row.value(), allColumns));
+                before.map(row -> format.decode(key, row.value(), allColumns, large::get));
         Optional<@Nullable Object[]> current =
-                after.map(row -> format.decode(key, row.value(), allColumns));
+                after.map(row -> format.decode(key, row.value(), allColumns, large::get));
         return Optional.of(
                 new RowChange(
                         RowChange.opOf(change, before.isPresent(), after.isPresent()),

@@ -10,6 +10,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -262,19 +264,21 @@ public final class SqlFeed implements AutoCloseable {
     /// Waits for changes or a later resolved time, for about `timeout`; the batch may be empty.
     /// Throws a [CapstanException] once the feed has ended.
     public Batch next(Duration timeout) {
-        return next(timeout, _ -> false);
+        return next(timeout, _ -> false, _ -> true);
     }
 
-    /// The same without the columns that have these numbers.
-    Batch next(Duration timeout, IntPredicate hiddenColumns) {
-        KeyedFeed.Batch batch = nextChanges(timeout, hiddenColumns);
+    /// The same without the columns that have these numbers. `memory` grants the bytes for large
+    /// values.
+    Batch next(Duration timeout, IntPredicate hiddenColumns, LongPredicate memory) {
+        KeyedFeed.Batch batch = nextChanges(timeout, hiddenColumns, memory);
         long nowMillis = wallMillis.getAsLong();
         return new Batch(
                 batch.changes().map(change -> change.envelopeWithKey(nowMillis)).toList(),
                 batch.resolved());
     }
 
-    KeyedFeed.Batch nextChanges(Duration timeout, IntPredicate hiddenColumns) {
+    KeyedFeed.Batch nextChanges(
+            Duration timeout, IntPredicate hiddenColumns, LongPredicate memory) {
         if (end != null && hasEnded) throw end.why();
         awaitAnyBatch(timeout);
         HybridTime latest = HybridTime.ZERO;
@@ -283,6 +287,13 @@ public final class SqlFeed implements AutoCloseable {
             return new KeyedFeed.Batch(Stream.empty(), Optional.empty());
         HybridTime last = end == null ? HybridTime.MAX : end.time().previous();
         List<Supplier<Optional<RowChange>>> changes = new ArrayList<>();
+        // This may throw, so it comes before any other cursor moves.
+        storages.values().stream()
+                .filter(StorageFeed::hasLargeValues)
+                .min(Comparator.comparing(StorageFeed::resolved))
+                .ifPresent(each ->
+                        each.deliverPart(
+                                last, keyedName.isPresent(), hiddenColumns, memory, changes));
         storages.values()
                 .forEach(each -> each.deliver(last, keyedName.isPresent(), hiddenColumns, changes));
         HybridTime resolved =

@@ -14,13 +14,16 @@ import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableStorage;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,19 +32,26 @@ import org.jspecify.annotations.Nullable;
 final class StorageFeed implements AutoCloseable {
     private record Arrival(FeedBatch batch, SqlFeedCursor after) {}
 
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
     final SqlTableName name;
     final int storageId;
     final NavigableMap<HybridTime, RowEnvelope> definitions = new TreeMap<>();
 
+    private final CapstanClient client;
+    private final String keyspace;
     private final Feed rows;
     private SqlFeedCursor delivered;
     private HybridTime resolved = HybridTime.ZERO;
     private @Nullable CompletableFuture<FeedBatch> requested;
     private @Nullable Arrival arrival;
+    private Optional<String> valueObstacle = Optional.empty();
 
     StorageFeed(
             CapstanClient client, SqlTableName name, TableStorage storage, FeedOptions options) {
         this.name = name;
+        this.client = client;
+        keyspace = storage.keyspace().name();
         storageId = storage.id();
         Bytes prefix = StorageKeys.prefix(storageId);
         KeyRange keys =
@@ -85,6 +95,77 @@ final class StorageFeed implements AutoCloseable {
         }
     }
 
+    boolean hasLargeValues() {
+        if (arrival == null) return false;
+        var large = new ChangedValues(keyspace);
+        for (FeedChange change : arrival.batch().changes())
+            envelopeOf(change).addLargeValues(change, timeOf(change), large);
+        return large.heapBytes() > 0;
+    }
+
+    /// [#deliver] for a batch with large values, of which only a part may fit. The cursor moves
+    /// only once they are read. `memory` is asked for their bytes.
+    void deliverPart(
+            HybridTime last,
+            boolean datesScan,
+            IntPredicate hiddenColumns,
+            LongPredicate memory,
+            List<Supplier<Optional<RowChange>>> changes) {
+        Arrival whole = Objects.requireNonNull(arrival);
+        List<FeedChange> due =
+                whole.batch().changes().stream()
+                        .filter(change -> !change.time().isAfter(last))
+                        .sorted(Comparator.comparing(FeedChange::key))
+                        .toList();
+        var large = new ChangedValues(keyspace);
+        int count = 0;
+        for (; count < due.size() && !large.isFull(); count++)
+            envelopeOf(due.get(count))
+                    .addLargeValues(due.get(count), timeOf(due.get(count)), large);
+        valueObstacle =
+                memory.test(large.heapBytes())
+                        ? large.read(client)
+                        : Optional.of(
+                                "a change of "
+                                        + name
+                                        + " needs "
+                                        + (large.heapBytes() >> 20)
+                                        + " MiB of the node's memory_budget");
+        if (valueObstacle.isPresent()) {
+            client.runtime().sleep(RETRY_PAUSE);
+            return;
+        }
+        for (FeedChange change : due.subList(0, count))
+            changes.add(written(change, datesScan, hiddenColumns, large));
+        arrival =
+                new Arrival(
+                        new FeedBatch(due.subList(count, due.size()), whole.batch().resolved()),
+                        whole.after());
+        if (count > 0)
+            delivered =
+                    new SqlFeedCursor(
+                            storageId,
+                            delivered
+                                    .rows()
+                                    .partWayTo(whole.after().rows(), due.get(count - 1))
+                                    .notAfter(last));
+    }
+
+    private Supplier<Optional<RowChange>> written(
+            FeedChange change, boolean datesScan, IntPredicate hiddenColumns, ChangedValues large) {
+        RowEnvelope envelope = envelopeOf(change);
+        HybridTime time = datesScan ? timeOf(change) : change.time();
+        return () -> envelope.of(change, time, hiddenColumns, large);
+    }
+
+    private RowEnvelope envelopeOf(FeedChange change) {
+        return definitions.floorEntry(change.time()).getValue();
+    }
+
+    private HybridTime timeOf(FeedChange change) {
+        return change.isFromScan() ? delivered.rows().startTime() : change.time();
+    }
+
     /// Adds the received changes up to `last`. The cursor stays there too, so that whoever resumes
     /// from it meets the same end. `datesScan`: scanned rows get the time of the scan, not of their
     /// writes.
@@ -93,14 +174,11 @@ final class StorageFeed implements AutoCloseable {
             boolean datesScan,
             IntPredicate hiddenColumns,
             List<Supplier<Optional<RowChange>>> changes) {
-        if (arrival == null) return;
-        for (FeedChange change : arrival.batch().changes()) {
-            if (change.time().isAfter(last)) continue;
-            RowEnvelope envelope = definitions.floorEntry(change.time()).getValue();
-            HybridTime time =
-                    datesScan && change.isFromScan() ? delivered.rows().startTime() : change.time();
-            changes.add(() -> envelope.of(change, time, hiddenColumns));
-        }
+        if (arrival == null || hasLargeValues()) return;
+        var none = new ChangedValues(keyspace);
+        for (FeedChange change : arrival.batch().changes())
+            if (!change.time().isAfter(last))
+                changes.add(written(change, datesScan, hiddenColumns, none));
         resolved = arrival.batch().resolved().orElse(resolved);
         definitions.headMap(definitions.floorKey(resolved)).clear();
         delivered = new SqlFeedCursor(storageId, arrival.after().rows().notAfter(last));
@@ -118,7 +196,7 @@ final class StorageFeed implements AutoCloseable {
     }
 
     Optional<String> obstacle() {
-        return rows.obstacle();
+        return valueObstacle.or(rows::obstacle);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.capstan.sqlstore.sink;
 
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.JobRun;
+import io.capstan.kernel.memory.MemoryAccount;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.sqlstore.change.KeyedFeed;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +28,7 @@ final class SinkRun implements AutoCloseable {
     private static final long BEHIND_MILLIS = 3_000;
 
     private final JobNode node;
+    private final NodeMemory memory;
     private final String process;
     private final JobRun run;
     private final Consumer<KeyedFeed> requireReadable;
@@ -43,7 +46,9 @@ final class SinkRun implements AutoCloseable {
             String process,
             JobRun run,
             SinkTarget target,
-            Consumer<KeyedFeed> requireReadable) {
+            Consumer<KeyedFeed> requireReadable,
+            NodeMemory memory) {
+        this.memory = memory;
         this.node = node;
         this.process = process;
         this.run = run;
@@ -84,7 +89,11 @@ final class SinkRun implements AutoCloseable {
     private long round() {
         takenLength = 0;
         for (SinkTable table : tables)
-            if (!table.take(this::add, requireReadable)) checkpointAtMillis = Long.MIN_VALUE;
+            try (MemoryAccount large = memory.openAccount()) {
+                if (!table.take(this::add, requireReadable, large::tryTake))
+                    checkpointAtMillis = Long.MIN_VALUE;
+                if (large.heldBytes() > 0) flush();
+            }
         return takenLength;
     }
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Follows one table of a sink from feed to feed.
@@ -101,11 +102,12 @@ final class SinkTable implements AutoCloseable {
     }
 
     /// Gives out what has arrived. Returns false if its feed has just ended.
-    boolean take(Consumer<SinkMessage> out, Consumer<KeyedFeed> requireReadable) {
+    boolean take(
+            Consumer<SinkMessage> out, Consumer<KeyedFeed> requireReadable, LongPredicate memory) {
         KeyedFeed open = feed;
         if (open == null) return true;
         try {
-            KeyedFeed.Batch batch = open.take();
+            KeyedFeed.Batch batch = open.take(memory);
             requireReadable.accept(open);
             long nowMillis = client.runtime().wallMillis();
             batch.changes()

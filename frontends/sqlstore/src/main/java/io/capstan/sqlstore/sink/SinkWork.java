@@ -8,6 +8,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.sqlstore.change.KeyedFeed;
 import io.capstan.sqlstore.sink.SinkProgress.Position;
 import io.capstan.sqlstore.sink.SinkProgress.Stage;
@@ -20,14 +21,17 @@ import java.util.TreeMap;
 /// Sinks as a kind of standing job.
 public final class SinkWork implements StandingWork {
     private final JobNode node;
+    private final NodeMemory memory;
     private final SinkTarget.Factory targets;
     private final KeyedFeed.Rights rights;
 
     /// A node can start again while a webhook still works on its last request.
     private final String process;
 
-    public SinkWork(JobNode node, SinkTarget.Factory targets, KeyedFeed.Rights rights) {
+    public SinkWork(
+            JobNode node, NodeMemory memory, SinkTarget.Factory targets, KeyedFeed.Rights rights) {
         this.node = node;
+        this.memory = memory;
         this.targets = targets;
         this.rights = rights;
         process = node.name() + " since " + node.client().runtime().wallMillis();
@@ -131,7 +135,8 @@ public final class SinkWork implements StandingWork {
                         process,
                         run,
                         targets.of(run.job(), run.secret()),
-                        feed -> feed.requireReadable(rights, run.job().owner()))) {
+                        feed -> feed.requireReadable(rights, run.job().owner()),
+                        memory)) {
             sink.deliver();
         }
     }

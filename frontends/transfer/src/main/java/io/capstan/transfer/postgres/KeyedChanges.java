@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Gatherers;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The pending changes of a table whose rows have a key.
 final class KeyedChanges implements PendingChanges {
-    /// The rows whose unchanged values are read back at once. Each can have 1 MiB.
+    /// The rows whose unchanged values are read back at once.
     private static final int MAX_INCOMPLETE_ROWS = 64;
 
     private static final int KEYS_PER_DELETE = 1000;
@@ -76,7 +77,18 @@ final class KeyedChanges implements PendingChanges {
 
     @Override
     public void write(Session target) {
-        if (!incomplete.isEmpty()) readUnchangedValues(target);
+        if (incomplete.isEmpty()) {
+            replaceRows(target);
+            return;
+        }
+        try (var completed = new SpooledRows()) {
+            readUnchangedValues(target, completed);
+            replaceRows(target);
+            completed.insert(target, table);
+        }
+    }
+
+    private void replaceRows(Session target) {
         for (List<Key> keys :
                 deleted.stream().gather(Gatherers.windowFixed(KEYS_PER_DELETE)).toList())
             if (target.execute(
@@ -90,15 +102,22 @@ final class KeyedChanges implements PendingChanges {
         RowWriter.insert(target, table, rows);
     }
 
-    private void readUnchangedValues(Session target) {
-        Map<Key, Session.Row> stored = new HashMap<>();
-        for (Session.Row row :
-                target.query(table.select(table.columns()) + matching(incomplete, ",")))
-            stored.put(keyOf(new Tuple(row.values(), new BitSet())), row);
-        for (Version version : inserted.values()) {
-            Session.Row row = stored.get(version.storedKey());
-            if (row != null) version.row().fillFrom(row.values());
-        }
+    /// Moves the incomplete rows to `completed` one by one, since each can have 128 MiB.
+    private void readUnchangedValues(Session target, SpooledRows completed) {
+        Map<Key, Key> byStoredKey = new HashMap<>();
+        inserted.forEach((key, version) -> {
+            if (!version.row().unchanged().isEmpty()) byStoredKey.put(version.storedKey(), key);
+        });
+        target.copyOut(
+                table.select(table.columns()) + matching(incomplete, ","),
+                line -> {
+                    List<@Nullable String> stored = SqlText.copyFields(line);
+                    Key key = byStoredKey.remove(keyOf(new Tuple(stored, new BitSet())));
+                    if (key == null) return;
+                    Tuple row = Objects.requireNonNull(inserted.remove(key)).row();
+                    row.fillFrom(stored);
+                    completed.add(SqlText.copyLine(row.complete()));
+                });
     }
 
     /// The rest of a statement that finds these rows. Keys of several columns are joined, because

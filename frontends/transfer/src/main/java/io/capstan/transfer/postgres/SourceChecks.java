@@ -2,13 +2,16 @@ package io.capstan.transfer.postgres;
 
 import io.capstan.transfer.postgres.Session.Row;
 import io.capstan.transfer.postgres.SourceTable.Column;
-import java.util.StringJoiner;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Finds what in the source's settings, rights and rows stands in the way of a migration. Only
 /// reads.
 final class SourceChecks {
-    /// Capstan's limit on a row, less some room for its encoding.
-    private static final int MAX_ROW_BYTES = 1024 * 1024 - 256;
+    /// Capstan's limits.
+    private static final int MAX_VALUE_BYTES = 64 << 20;
+
+    private static final int MAX_ROW_BYTES = 128 << 20;
 
     static final String LARGE_OBJECTS = "pg_largeobject";
 
@@ -76,7 +79,7 @@ final class SourceChecks {
         }
         if (hasLargeObjects(source, skips))
             report.skippableProblem(
-                    "the source has large objects, which Capstan lacks; store their data as bytea",
+                    "the source has large objects, whose changes PostgreSQL does not publish; copy them with pg_dump after the switch",
                     LARGE_OBJECTS);
         source.texts(NOTES).forEach(report::note);
     }
@@ -121,10 +124,10 @@ final class SourceChecks {
     }
 
     private void checkRowSizes(SourceTable table) {
-        var size = new StringJoiner(" + ").add("0::bigint");
+        List<String> sizes = new ArrayList<>(List.of("0::bigint"));
         for (Column column : table.allColumns())
             if (column.canBeLarge())
-                size.add(
+                sizes.add(
                         "coalesce(octet_length("
                                 + column.sqlName()
                                 + (column.type().equals("bytea") ? "" : "::text")
@@ -133,8 +136,12 @@ final class SourceChecks {
                 source.number(
                         "SELECT count(*) FROM ONLY "
                                 + table.sqlName()
-                                + " WHERE "
-                                + size
+                                + " WHERE greatest("
+                                + String.join(", ", sizes)
+                                + ") > "
+                                + MAX_VALUE_BYTES
+                                + " OR "
+                                + String.join(" + ", sizes)
                                 + " > "
                                 + MAX_ROW_BYTES);
         if (rows > 0)
@@ -142,7 +149,7 @@ final class SourceChecks {
                     table,
                     "has "
                             + SqlText.count(rows, "row")
-                            + " above Capstan's limit of 1 MiB; shorten the values");
+                            + " above Capstan's limits of 64 MiB for a value and 128 MiB for a row; shorten the values");
     }
 
     private void problem(SourceTable table, String text) {

@@ -84,7 +84,7 @@ final class SourceDatabase {
                     "a trigger capstan_migration in the source was disabled; repeat the command");
         if (SourceChecks.hasLargeObjects(session, skips))
             throw new MigrationFailure(
-                    "the source now has large objects, which Capstan lacks; remove them");
+                    "the source now has large objects, whose changes PostgreSQL does not publish; remove them");
         if (session.holds(
                 "EXISTS (SELECT subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid"
                         + " WHERE subenabled AND datname = current_database())"))

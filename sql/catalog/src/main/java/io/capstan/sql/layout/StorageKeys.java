@@ -39,7 +39,20 @@ public final class StorageKeys {
     /// the restore can be undone.
     public static final Bytes RETIRED = prefix(0).concat(Bytes.utf8("r"));
 
+    /// No other storage id has this bit.
+    private static final int CHUNK_BIT = 1 << 30;
+
     private StorageKeys() {}
+
+    /// The storage id of the [chunks][ChunkedValue] of the rows with this one.
+    public static int chunksOf(int storageId) {
+        return storageId | CHUNK_BIT;
+    }
+
+    /// The reverse of [#chunksOf]; any other id stays as it is.
+    public static int ownerOf(int storageId) {
+        return storageId & ~CHUNK_BIT;
+    }
 
     static Bytes retired(String keyspace) {
         return RETIRED.concat(Bytes.utf8(KeyspaceNames.suffix(keyspace)));

@@ -66,6 +66,13 @@ public interface KvTransaction {
     /// The values of the keys, in the same order.
     List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys);
 
+    /// [#getAll] for rows that change only together with another row, whose check stands for
+    /// theirs. With `newest`, or without a snapshot, they are at least as new as all locked rows.
+    List<@Nullable Bytes> getUnchecked(String keyspace, List<Bytes> keys, boolean newest);
+
+    /// [#delete] for such a row. The commit does not read it at any isolation level.
+    void deleteUnchecked(String keyspace, Bytes key);
+
     /// One page, in key order if the keyspace is ordered.
     KvPage scan(KvScan scan);
 

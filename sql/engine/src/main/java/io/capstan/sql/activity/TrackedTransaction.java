@@ -197,6 +197,16 @@ final class TrackedTransaction implements KvTransaction {
     }
 
     @Override
+    public List<@Nullable Bytes> getUnchecked(String keyspace, List<Bytes> keys, boolean newest) {
+        return store.getUnchecked(keyspace, keys, newest);
+    }
+
+    @Override
+    public void deleteUnchecked(String keyspace, Bytes key) {
+        store.deleteUnchecked(keyspace, key);
+    }
+
+    @Override
     public KvPage scan(KvScan scan) {
         return read(() -> store.scan(scan));
     }

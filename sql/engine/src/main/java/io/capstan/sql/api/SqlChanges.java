@@ -4,6 +4,7 @@ import io.capstan.sql.store.WaitLimit;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 
 /// The feeds of SQL's tables. Many threads call it at once.
 public interface SqlChanges {
@@ -15,14 +16,15 @@ public interface SqlChanges {
 
     /// `snapshot` is an [exported one][io.capstan.sql.store.KvTransaction#exportSnapshot]. Without
     /// changes up to it, the call waits for one for `waitMillis`. `hiddenColumns` tests the numbers
-    /// of columns.
+    /// of columns. `memory` is charged for large values.
     record Wanted(
             String database,
             int tableOid,
             String cursor,
             long snapshot,
             long waitMillis,
-            IntPredicate hiddenColumns) {}
+            IntPredicate hiddenColumns,
+            LongConsumer memory) {}
 
     /// `changes` are JSON objects. `hasMore` says that some up to the snapshot may still be
     /// missing.

@@ -1,5 +1,6 @@
 package io.capstan.sql.api;
 
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.notification.Notification;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.type.TypeContext;
@@ -23,6 +24,11 @@ public interface SqlSession {
     default @Nullable PreparedStatement prepareShort(
             String text, @Nullable List<Integer> parameterOids) {
         return null;
+    }
+
+    /// The query of one value that calls the built-in function with this oid on its parameters.
+    default PreparedStatement prepareCall(int functionOid) {
+        throw SqlException.unsupported("the fast-path function call");
     }
 
     /// The named statements, in a map that the protocol may change. It shares them with `PREPARE`,

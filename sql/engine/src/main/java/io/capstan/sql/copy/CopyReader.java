@@ -31,7 +31,7 @@ public final class CopyReader {
         this.table = table;
         this.columns = columns;
         this.context = context;
-        in = new CopyInput(client);
+        in = new CopyInput(client, context);
         format = RowFormat.of(options);
         binary = options.format() == CopyOptions.Format.BINARY;
     }

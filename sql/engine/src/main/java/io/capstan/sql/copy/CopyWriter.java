@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends the rows of `COPY TO STDOUT` to the client, one message for each.
 public final class CopyWriter {
+    /// A larger row is charged to the node, and gets a buffer of its own.
+    private static final int LARGE_ROW_BYTES = 1 << 20;
+
     private final List<ResultColumn> columns;
     private final SqlClient client;
     private final TypeContext context;
     private final RowFormat format;
     private final boolean binary;
-    private final WireWriter out = new WireWriter();
+    private WireWriter out = new WireWriter();
     private long bytesSent;
 
     private CopyWriter(
@@ -49,10 +52,22 @@ public final class CopyWriter {
 
     public void write(@Nullable Object[] row) {
         List<@Nullable Bytes> fields = new ArrayList<>(columns.size());
+        long bytes = 0;
         for (int i = 0; i < columns.size(); i++) {
             Object value = row[i];
-            fields.add(value == null ? null : encode(columns.get(i).type(), value));
+            long guess =
+                    bytes
+                            + (value instanceof Bytes raw
+                                    ? 2L * raw.length()
+                                    : value instanceof String text ? text.length() : 0);
+            if (guess > LARGE_ROW_BYTES) context.reserveValue(2 * guess);
+            Bytes field = value == null ? null : encode(columns.get(i).type(), value);
+            fields.add(field);
+            if (field != null) bytes += field.length();
+            CopyInput.checkRowBytes(bytes);
         }
+        if (bytes > LARGE_ROW_BYTES)
+            out = new WireWriter((int) (bytes + bytes / 16)).raw(out.take());
         format.write(fields, false, out);
         send();
     }
@@ -76,7 +91,7 @@ public final class CopyWriter {
     private Bytes encode(SqlType type, Object value) {
         return binary
                 ? BinaryFormat.encode(type, value, context)
-                : Bytes.utf8(TextFormat.format(type, value, context));
+                : TextFormat.encode(type, value, context);
     }
 
     public long bytesSent() {
@@ -85,7 +100,7 @@ public final class CopyWriter {
 
     private void send() {
         bytesSent += out.size();
-        client.writeCopyData(out.bytes());
+        client.writeCopyData(out.size() > LARGE_ROW_BYTES ? out.take() : out.bytes());
         out.clear();
     }
 }

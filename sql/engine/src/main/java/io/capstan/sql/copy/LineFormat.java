@@ -46,7 +46,7 @@ abstract sealed class LineFormat implements RowFormat permits TextRowFormat, Csv
         if (plain != null) return plain;
         field.clear();
         readField(in, field);
-        return field.bytes();
+        return field.size() > CopyInput.CHARGE_STEP_BYTES ? field.take() : field.bytes();
     }
 
     final boolean isAtFieldEnd(CopyInput in) {

@@ -64,7 +64,8 @@ final class TextRowFormat extends LineFormat {
 
     @Override
     void encode(Bytes value, boolean forceQuote, WireWriter out) {
-        for (byte next : value.toArray()) {
+        for (int i = 0; i < value.length(); i++) {
+            byte next = value.at(i);
             int control = next < ' ' ? CONTROLS.indexOf(next) : -1;
             if (control >= 0 || next == '\\' || next == options.delimiter()) out.u8('\\');
             out.u8(control < 0 ? next : CONTROL_LETTERS.charAt(control));

@@ -21,6 +21,7 @@ import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TypeDdl;
 import io.capstan.sql.table.write.DomainConstraints;
 import io.capstan.sql.type.DomainType;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
@@ -191,7 +192,7 @@ record DomainChanges(SchemaEdit edit) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
                 edit.context().functions().checkInterrupt();
                 for (TableColumn column : columns) {
-                    if (violates.test(row[table.position(column.number())]))
+                    if (violates.test(LargeValue.load(row[table.position(column.number())])))
                         throw SqlErrors.of(
                                         state,
                                         "column \"%s\" of table \"%s\" contains %s",

@@ -3,6 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.Acls;
 import io.capstan.sql.access.EditRules;
+import io.capstan.sql.access.LargeObjectRights;
 import io.capstan.sql.access.Rights;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.RoleMentions;
@@ -227,6 +228,7 @@ record Owners(SchemaEdit edit) {
         if (!access().identity().hasPrivilegesOf(owner))
             throw access().denial("permission denied to reassign objects");
         ownedBy(roles).forEach(entry -> give(entry, owner));
+        roles.forEach(role -> largeObjects().reassign(role, owner));
         for (String name : databases())
             if (roles.contains(access().database(name).owner())) giveDatabase(name, owner);
     }
@@ -240,6 +242,7 @@ record Owners(SchemaEdit edit) {
                         .toList();
         var removal = new CascadingDrop(edit);
         roles.forEach(this::forgetPrivilegesOf);
+        roles.forEach(largeObjects()::dropOwned);
         removal.removeAll(owned);
         removal.finish(cascade, null);
         for (String name : databases())
@@ -266,6 +269,8 @@ record Owners(SchemaEdit edit) {
     /// Its objects are left without an owner. With `root` as their owner, its views and routines
     /// would gain a superuser's rights.
     private void forget(String role) {
+        largeObjects().reassign(role, RoleGraph.FIRST);
+        largeObjects().dropOwned(role);
         forgetPrivilegesOf(role);
         for (AccessList list : edit.catalog().objects(AccessList.class))
             if (list.owner().equals(role)) edit.putAccess(withoutOwner(list, role));
@@ -287,6 +292,7 @@ record Owners(SchemaEdit edit) {
     }
 
     private void renameRole(String role, String newName) {
+        largeObjects().renameRole(role, newName);
         edit.rules().allowAll();
         for (SchemaObject object : edit.catalog().objects()) {
             SchemaObject renamed = RoleMentions.renamed(object, role, newName);
@@ -296,6 +302,10 @@ record Owners(SchemaEdit edit) {
 
     private List<String> databases() {
         return List.copyOf(KeyspaceNames.databases(edit.database().store().keyspaces()));
+    }
+
+    private LargeObjectRights largeObjects() {
+        return new LargeObjectRights(edit.context().transaction().largeObjects(), access());
     }
 
     private SessionAccess access() {

@@ -13,6 +13,7 @@ import io.capstan.sql.table.write.ExclusionChecks;
 import io.capstan.sql.table.write.RowRules;
 import io.capstan.sql.table.write.TableBuilder;
 import io.capstan.sql.table.write.WriteContext;
+import io.capstan.sql.type.LargeValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -158,7 +159,7 @@ final class StorageUpdate {
                         if (oldPositions[i] >= 0)
                             row[i] =
                                     TypeRules.withCurrentFields(
-                                            oldRow[oldPositions[i]],
+                                            LargeValue.load(oldRow[oldPositions[i]]),
                                             old.columns().get(oldPositions[i]).type(),
                                             table.columns().get(i).type());
                     }

@@ -64,7 +64,7 @@ final class TableConversion {
         users =
                 new TableSwitch(
                         edit.context().transaction(), edit.change(), source, this::showWait);
-        copier = new RowCopier(edit.context(), source, target);
+        copier = new RowCopier(edit.context(), source, target, () -> keepAlive(0));
         lastNoticeMicros = edit.database().unixMicros();
     }
 

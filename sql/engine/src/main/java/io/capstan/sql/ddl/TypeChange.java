@@ -22,6 +22,7 @@ import io.capstan.sql.type.Cast;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.Collation;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -79,7 +80,7 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
                                                         Identifiers.quote(column.name()),
                                                         type.format())));
         int position = table.position(column.number());
-        return row -> cast.apply(row[position], edit.context().functions());
+        return row -> cast.apply(LargeValue.load(row[position]), edit.context().functions());
     }
 
     private StorageUpdate.ValueSource evaluation(Expr using, SqlType type) {

@@ -96,6 +96,7 @@ final class ChangePlan implements DmlPlan {
         List<RowChange> wanted = new ArrayList<>();
         List<@Nullable Object[]> inputs = new ArrayList<>();
         changes.lookUp(batch);
+        long bytes = 0;
         for (@Nullable Object[] input : batch) {
             // A statement changes a row once, even if its WITH clause has the same target.
             if (changes.hasWritten(input)) continue;
@@ -104,7 +105,23 @@ final class ChangePlan implements DmlPlan {
                             Arrays.copyOf(input, destination.width()),
                             set == null ? null : set.apply(execution, input, changes)));
             inputs.add(input);
+            // The new rows may be far larger than the old ones.
+            if (set != null && batch.size() > 1)
+                bytes += RowBatches.heapBytes(wanted.getLast().result());
+            if (bytes < 2 * RowBatches.MAX_HEAP_BYTES) continue;
+            apply(wanted, inputs, changes, affected);
+            wanted = new ArrayList<>();
+            inputs.clear();
+            bytes = 0;
         }
+        apply(wanted, inputs, changes, affected);
+    }
+
+    private void apply(
+            List<RowChange> wanted,
+            List<@Nullable Object[]> inputs,
+            RowChanges changes,
+            AffectedRows affected) {
         List<@Nullable RowChange> done = changes.apply(wanted);
 
         for (int i = 0; i < done.size(); i++) {

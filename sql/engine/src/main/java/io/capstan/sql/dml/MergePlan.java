@@ -118,6 +118,7 @@ final class MergePlan implements DmlPlan {
         private final List<RowChange> pending = new ArrayList<>();
 
         private final Set<List<@Nullable Object>> changedInBatch = new LinkedHashSet<>();
+        private long pendingBytes;
 
         Run(Execution execution) {
             this.execution = execution;
@@ -221,6 +222,8 @@ final class MergePlan implements DmlPlan {
                 applyPending();
             pending.add(clause.change(input, targetOf(clause), execution));
             if (isMatched(input)) changedInBatch.add(Arrays.asList(key(input)));
+            pendingBytes += RowBatches.heapBytes(pending.getLast().result());
+            if (pendingBytes >= 2 * RowBatches.MAX_HEAP_BYTES) applyPending();
         }
 
         private RowChanges targetOf(MergeClause clause) {
@@ -234,6 +237,7 @@ final class MergePlan implements DmlPlan {
                             .apply(List.copyOf(pending)))
                 if (done != null) affected.add(done.result());
             pending.clear();
+            pendingBytes = 0;
         }
     }
 }

@@ -69,7 +69,8 @@ final class ChangeFunction {
                         call.text(1),
                         context.transaction().exportSnapshot(),
                         waitMillis(call),
-                        hiddenColumns(context, table));
+                        hiddenColumns(context, table),
+                        call.context()::reserveValue);
         SessionAccess access = context.access();
         requireAllRows(access, access.rights(), table);
         SqlChanges.Page page =

@@ -16,6 +16,7 @@ import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.FetchDirection;
 import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.system.SystemCatalog;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
@@ -87,6 +88,13 @@ final class EngineSession implements SqlSession {
             var parsed = new Parsed(this, statements.getFirst(), texts.getFirst());
             return parameterOids == null ? parsed.prepareOnce() : parsed.prepare(parameterOids);
         });
+    }
+
+    @Override
+    public PreparedStatement prepareCall(int functionOid) {
+        return parse(SystemCatalog.callOf(SessionFunctions.CATALOG, functionOid))
+                .getFirst()
+                .prepare(List.of());
     }
 
     @Override

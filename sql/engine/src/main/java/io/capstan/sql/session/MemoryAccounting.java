@@ -67,6 +67,10 @@ final class MemoryAccounting {
         return memory.statement();
     }
 
+    boolean lacksForNow(long bytes) {
+        return memory.lacksForNow(bytes);
+    }
+
     /// The session's named statements. Whoever adds one has just reported it as [#prepared].
     Map<String, PreparedStatement> namedStatements() {
         return named;

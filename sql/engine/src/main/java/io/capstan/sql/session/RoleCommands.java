@@ -12,6 +12,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.RoleName;
 import io.capstan.sql.syntax.RoleStatement;
@@ -90,6 +91,7 @@ record RoleCommands(SessionContext context) {
                     name.name());
         List<String> uses = new ArrayList<>(usesInDatabases(role));
         uses.addAll(RoleMentions.describe(role, graph(), new ObjectDescriptions(context.names())));
+        context.transaction().largeObjects().forEach(object -> addUse(role, object, "", uses));
         uses.addAll(usesElsewhere(role));
         if (!uses.isEmpty())
             throw SqlErrors.of(
@@ -178,8 +180,20 @@ record RoleCommands(SessionContext context) {
                             .size();
             if (count > 0)
                 lines.add(count + (count == 1 ? " object" : " objects") + " in database " + name);
+            context.transaction()
+                    .largeObjects()
+                    .forEachIn(name, object -> addUse(role, object, " in database " + name, lines));
         }
         return lines;
+    }
+
+    private static void addUse(String role, LargeObject object, String place, List<String> uses) {
+        if (object.names(role) && uses.size() < MAX_LISTED)
+            uses.add(
+                    (object.access().owner().equals(role) ? "owner of" : "privileges for")
+                            + " large object "
+                            + object.oid()
+                            + place);
     }
 
     private Stream<String> databases() {

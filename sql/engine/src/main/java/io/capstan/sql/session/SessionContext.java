@@ -65,6 +65,9 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
             StatementView view,
             MemoryAccounting.Enclosing memory) {}
 
+    private static final long MAX_MEMORY_WAIT_MILLIS = 10_000;
+    private static final long MEMORY_POLL_MILLIS = 20;
+
     private final Database database;
     private final SessionStatistics statistics;
     private final Settings settings;
@@ -548,6 +551,20 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public StatementMemory memory() {
         return accounting.statement();
+    }
+
+    @Override
+    public void awaitMemory(long bytes) {
+        deadline.requireThread();
+        for (long waited = 0;
+                waited < MAX_MEMORY_WAIT_MILLIS && accounting.lacksForNow(bytes);
+                waited += MEMORY_POLL_MILLIS) deadline.sleep(MEMORY_POLL_MILLIS);
+        memory().adjust(bytes);
+    }
+
+    @Override
+    public int chunkThresholdBytes() {
+        return settings.parsed().chunkThresholdBytes();
     }
 
     MemoryAccounting accounting() {

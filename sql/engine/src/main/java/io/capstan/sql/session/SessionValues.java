@@ -43,6 +43,7 @@ import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectUses;
 import io.capstan.sql.table.PolicyNamespace;
 import io.capstan.sql.table.statistics.StatisticsSummary;
+import io.capstan.sql.table.transaction.LargeObjects;
 import io.capstan.sql.table.write.DomainConstraints;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextStyle;
@@ -251,6 +252,11 @@ final class SessionValues
     @Override
     public KvDatabase store() {
         return context.database().store();
+    }
+
+    @Override
+    public LargeObjects largeObjects() {
+        return context.transaction().largeObjects();
     }
 
     @Override

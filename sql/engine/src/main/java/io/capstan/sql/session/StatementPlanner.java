@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.access.LargeObjectRights;
 import io.capstan.sql.binder.ModificationBinder;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.VariableValues;
@@ -21,6 +22,7 @@ import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the plan of any statement.
@@ -44,6 +46,7 @@ record StatementPlanner(
             case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
             case Command.CopyFrom _, Command.CopyTo _, Command.Vacuum _, Command.Analyze _ -> true;
             case Command.ChangeRoles _, Command.StoreSetting _, Command.Check _ -> true;
+            case Command.GrantOnLargeObjects _, Command.SetLargeObjectOwner _ -> true;
             case Command.Lock _, Command.Split _, Command.ShowRanges _ -> true;
             case TransactionControl _, Command _ -> false;
         };
@@ -135,9 +138,29 @@ record StatementPlanner(
                             () -> new NotificationCommands(context).send(channel, payload));
             case Command.ChangeRoles(RoleStatement change) ->
                     action(change.command(), () -> new RoleCommands(context).run(change));
+            case Command.GrantOnLargeObjects grant ->
+                    onLargeObjects(
+                            grant.change().command(),
+                            rights -> rights.run(grant, context.settings()::notice));
+            case Command.SetLargeObjectOwner set ->
+                    onLargeObjects(
+                            "ALTER LARGE OBJECT",
+                            rights -> rights.run(set, context.settings()::notice));
             case Command.Unsupported(String feature, int position) ->
                     throw SqlException.unsupported(feature).at(position);
         };
+    }
+
+    private Plan onLargeObjects(String tag, Consumer<LargeObjectRights> change) {
+        SessionContext context = session.context();
+        return action(
+                tag,
+                () -> {
+                    context.requireReadWrite(tag);
+                    change.accept(
+                            new LargeObjectRights(
+                                    context.transaction().largeObjects(), context.access()));
+                });
     }
 
     private static Plan action(String tag, Runnable action) {

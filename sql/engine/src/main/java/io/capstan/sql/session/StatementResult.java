@@ -156,7 +156,7 @@ final class StatementResult {
         while (source != null) {
             long bytes = bufferOne();
             if (memory != null) memory.adjust(bytes);
-            if (bufferedBytes > limitBytes) {
+            if (bufferedBytes > limitBytes && buffered.size() > 1) {
                 throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
                         .withDetail(
                                 "The unread rows of a result need more than"

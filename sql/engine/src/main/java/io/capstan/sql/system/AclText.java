@@ -100,7 +100,7 @@ final class AclText {
                 switch (a.text(0)) {
                     case "s" -> Acls.initial(PrivilegeClass.SEQUENCE, owner);
                     case "F", "S" -> ownersOnly(owner, "U");
-                    case "L" -> ownersOnly(owner, "rw");
+
                     case "t" -> ownersOnly(owner, "C");
                     case "p" -> ownersOnly(owner, "sA");
                     default ->

@@ -57,12 +57,6 @@ final class EmptyTables {
             pg_init_privs 3394
               objoid oid, classoid oid, objsubid int4, privtype char, initprivs _aclitem
 
-            pg_largeobject 2613
-              loid oid, pageno int4, data bytea
-
-            pg_largeobject_metadata 2995
-              oid oid, lomowner oid, lomacl _aclitem
-
             pg_matviews 12038
               schemaname name, matviewname name, matviewowner name, tablespace name,
               hasindexes bool, ispopulated bool, definition text

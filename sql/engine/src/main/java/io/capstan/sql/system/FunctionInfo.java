@@ -1,7 +1,9 @@
 package io.capstan.sql.system;
 
 import io.capstan.sql.binder.TypeResolver;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.DeclaredType;
+import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.Signature;
@@ -72,6 +74,27 @@ record FunctionInfo(
                                 found.kind(),
                                 found.volatility(),
                                 found.isStrict()));
+    }
+
+    static String callOf(FunctionCatalog functions, int oid) {
+        long index = (long) oid - FIRST_OID - CODECS.size();
+        FunctionDefinition found =
+                index < 0 || index >= functions.definitions().size()
+                        ? null
+                        : functions.definitions().get((int) index);
+        if (found == null || found.isOperator() || found.kind() != FunctionKind.SCALAR)
+            throw SqlException.unsupported(
+                    "the fast-path call of function "
+                            + oid
+                            + ", which is no built-in scalar function,");
+        List<Signature.Part> parameters = found.signature().parameters();
+        return IntStream.range(0, parameters.size())
+                .mapToObj(i -> "$" + (i + 1) + "::" + typeName(parameters.get(i).type()))
+                .collect(
+                        Collectors.joining(
+                                ", ",
+                                "SELECT pg_catalog." + Identifiers.quote(found.name()) + "(",
+                                ")"));
     }
 
     static int codecOid(SqlType type, String direction) {

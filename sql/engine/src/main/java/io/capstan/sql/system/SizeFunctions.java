@@ -60,7 +60,9 @@ final class SizeFunctions {
         if (!sharesKeyspace(table))
             return itself ? bytes(a, table, List.of(KeyRange.ALL)) : Long.valueOf(0);
         List<Integer> storageIds = new ArrayList<>();
-        if (itself) storageIds.add(table.storage().id());
+        if (itself)
+            storageIds.addAll(
+                    List.of(table.storage().id(), StorageKeys.chunksOf(table.storage().id())));
         if (itsIndexes) table.allIndexes().forEach(index -> storageIds.add(index.storageId()));
         return ofStorage(a, table, storageIds);
     }

@@ -1,5 +1,6 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.relation.Relation;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,11 @@ public final class SystemCatalog {
             }
         }
         return Optional.empty();
+    }
+
+    /// The query that calls the built-in function with this oid on its parameters.
+    public static String callOf(FunctionCatalog functions, int oid) {
+        return FunctionInfo.callOf(functions, oid);
     }
 
     private static List<SystemTable<?>> tables() {
@@ -55,6 +61,7 @@ public final class SystemCatalog {
         all.addAll(ProgressViews.all());
         all.addAll(StatementViews.all());
         all.add(SagaView.table());
+        all.addAll(LargeObjectTables.all());
 
         // Text search
         all.addAll(SearchTables.all());

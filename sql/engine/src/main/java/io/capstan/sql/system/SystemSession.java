@@ -18,6 +18,7 @@ import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.table.statistics.StatisticsSummary;
+import io.capstan.sql.table.transaction.LargeObjects;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.BitSet;
@@ -93,6 +94,8 @@ public interface SystemSession extends TypeContext {
     String database();
 
     KvDatabase store();
+
+    LargeObjects largeObjects();
 
     /// The type that this name means in the signature of a routine.
     DeclaredType declaredType(TypeName name);

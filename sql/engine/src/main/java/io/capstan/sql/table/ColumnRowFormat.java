@@ -4,14 +4,17 @@ import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a table that SQL created. The key holds the primary key, or a row id if there is
@@ -85,10 +88,31 @@ final class ColumnRowFormat implements RowFormat {
         return row;
     }
 
+    @Override
+    public @Nullable Object[] decode(
+            Bytes key,
+            Bytes value,
+            BitSet columns,
+            BiFunction<ChunkedValue, SqlType, Object> large) {
+        @Nullable Object[] row = decode(key, ChunkedValue.restOf(value), columns);
+        for (ChunkedValue each :
+                ChunkedValue.allIn(table.storage().keyspace().name(), key, value)) {
+            int position = table.position(each.column());
+            if (position >= 0 && columns.get(position))
+                row[position] = large.apply(each, table.columns().get(position).type());
+        }
+        return row;
+    }
+
+    @Override
+    public boolean hasChunks(Bytes value) {
+        return ChunkedValue.anyIn(value);
+    }
+
     /// An earlier row lacks only the last columns, and has no number that was not given out yet.
     @Override
     public boolean isOfLaterDefinition(Bytes value) {
-        var in = new WireReader(value);
+        var in = new WireReader(ChunkedValue.restOf(value));
         if (in.u8() != FORMAT) return false;
         for (int nextPosition = 0; in.remaining() > 0; ValueEncoding.skip(in)) {
             int number = in.varintAsInt();

@@ -8,6 +8,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.type.KeyEncoding;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +74,7 @@ public record KeyFormat(int storageId, List<IndexDefinition.Part> parts, List<Sq
         KeyEncoding.write(
                 out,
                 types.get(part),
-                value,
+                LargeValue.load(value),
                 parts.get(part).descending(),
                 parts.get(part).nullsFirst());
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// FOR KEY SHARE. The lock on a row keeps out those who remove it or change its primary key. Other
 /// unique keys need a shared lock on their index entries, which whoever changes them must lock.
-record KeyShareLocks(StoredTable table, RowStore store) {
+record KeyShareLocks(StoredTable table, RowStore store, TableContext context) {
     /// A row whose unique keys have changed this often in a row is a conflict.
     private static final int MAX_ROUNDS = 20;
 
@@ -57,7 +57,7 @@ record KeyShareLocks(StoredTable table, RowStore store) {
 
     private Optional<Bytes> entryOf(Index index, Bytes key, @Nullable Bytes value) {
         if (value == null) return Optional.empty();
-        @Nullable Object[] row = table.decode(key, value);
+        @Nullable Object[] row = table.decode(key, value, context);
         @Nullable Object[] parts = index.parts().stream().map(part -> row[part.column()]).toArray();
         return Arrays.asList(parts).contains(null)
                 ? Optional.empty()

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Row and entries are one lock in PostgreSQL. To wait for one while holding the other would
 /// deadlock with every transaction that adds a child and updates its parent.
-record ParentLocks(StoredTable table, RowStore store) {
+record ParentLocks(StoredTable table, RowStore store, TableContext context) {
     /// More rows are locked without that care, which takes two requests for each.
     private static final int MAX_CAREFUL_ROWS = 16;
 
@@ -91,7 +91,7 @@ record ParentLocks(StoredTable table, RowStore store) {
 
     private List<Bytes> entriesOf(Bytes key, @Nullable Bytes value) {
         if (value == null) return List.of();
-        @Nullable Object[] row = table.decode(key, value);
+        @Nullable Object[] row = table.decode(key, value, context);
         List<Bytes> entries = new ArrayList<>();
         for (KeyFormat index : table.referencedKeys()) {
             @Nullable Object[] parts =

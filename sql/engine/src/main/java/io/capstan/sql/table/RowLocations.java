@@ -5,15 +5,18 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.plan.ComputedIndex;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.Tids;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Converts between the keys of a table's rows and their [`ctid`][Tids]. A row keeps its
@@ -71,10 +74,22 @@ public record RowLocations(StoredTable table) {
         for (int i = 0; i < columns.size(); i++) {
             if (row[i] == null) continue;
             var out = new WireWriter().raw(Bytes.utf8(columns.get(i).name()));
-            ValueEncoding.write(out, columns.get(i).type(), row[i]);
+            writeForHash(out, columns.get(i).type(), Objects.requireNonNull(row[i]));
             hash += Tids.hash(out.take());
         }
         return Tids.withVersion(location, (int) hash);
+    }
+
+    /// A long value counts by its checksum, which is known without its chunks.
+    private static void writeForHash(WireWriter out, SqlType type, Object value) {
+        if (value instanceof LargeValue large && large.length() > ChunkedValue.MAX_CHUNK_BYTES) {
+            out.i32(large.checksum());
+            return;
+        }
+        Bytes content = ValueEncoding.encode(type, Objects.requireNonNull(LargeValue.load(value)));
+        if (content.length() > ChunkedValue.MAX_CHUNK_BYTES)
+            out.i32(ChunkedValue.checksumOf(content));
+        else out.varint(content.length() + 1L).raw(content);
     }
 
     /// Whether the row at the location of `tid` is still the one that it names.

@@ -11,6 +11,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.inverted.InvertedPart;
+import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.parser.Identifiers;
@@ -41,6 +42,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A table's definition in the form that queries use. A table without primary key has a hidden last
@@ -323,7 +325,8 @@ public final class StoredTable
                         : past.rows(definition),
                 fetchSize,
                 context.memory(),
-                ((TableContext) context).pushdown());
+                ((TableContext) context).pushdown(),
+                (TableContext) context);
     }
 
     @Override
@@ -389,8 +392,19 @@ public final class StoredTable
         return StorageKeys.prefix(definition.storage().id()).concat(entryValue);
     }
 
-    public @Nullable Object[] decode(Bytes key, Bytes value) {
-        return format.decode(key, value, allColumns);
+    /// A row that the transaction has locked or read, with a [LargeValue] for each value in chunks.
+    public @Nullable Object[] decode(Bytes key, Bytes value, TableContext context) {
+        if (!format.hasChunks(value)) return format.decode(key, value, allColumns);
+        context.transaction().chunks().noteReferences(definition);
+        return decode(
+                key,
+                value,
+                new ChunkReader(context, context.transaction().rows(definition))::unread);
+    }
+
+    public @Nullable Object[] decode(
+            Bytes key, Bytes value, BiFunction<ChunkedValue, SqlType, Object> large) {
+        return format.decode(key, value, allColumns, large);
     }
 
     Keyspace keyspaceOf(boolean primaryKey) {

@@ -44,7 +44,8 @@ record StoredTableReader(
         RowStore store,
         FetchSize fetchSize,
         StatementMemory memory,
-        PushdownMode pushdown)
+        PushdownMode pushdown,
+        TableContext session)
         implements TableReader {
     /// A statement has one part of a scan on its way for each such share of the node's free memory.
     private static final long FREE_BYTES_PER_PART = 16 << 20;
@@ -132,7 +133,7 @@ record StoredTableReader(
                 fetched.addAll(rowsOf(nextEntries(page)));
             }
             KvPage.Entry row = fetched.removeFirst();
-            return table.format().decode(row.key(), row.value(), columns);
+            return decode(row.key(), row.value(), columns);
         };
     }
 
@@ -214,7 +215,8 @@ record StoredTableReader(
                 new CountedRows(store, keyspace, shards, traffic),
                 fetchSize,
                 memory,
-                pushdown);
+                pushdown,
+                session);
     }
 
     @Override
@@ -242,6 +244,9 @@ record StoredTableReader(
             List<@Nullable Bytes> values =
                     readPossible(keys, possible -> lockPresent(possible, lock));
             if (suggestChangedTable(values, lock)) store.requireSameTable();
+            for (Bytes value : values)
+                if (value != null && table.format().hasChunks(value))
+                    session.transaction().chunks().noteReferences(table.definition());
             return decode(keys, values, table.allColumns());
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE
@@ -258,8 +263,8 @@ record StoredTableReader(
                 !lock.concernsKey()
                         ? store.lock(keys, lock)
                         : lock.exclusive()
-                                ? new ParentLocks(table, store).lock(keys, lock)
-                                : new KeyShareLocks(table, store).lock(keys, lock);
+                                ? new ParentLocks(table, store, session).lock(keys, lock)
+                                : new KeyShareLocks(table, store, session).lock(keys, lock);
         // A skipped row looks like an absent one here, so the store has seen to these.
         if (lock.waitPolicy() == RowLock.WaitPolicy.SKIP_LOCKED) return values;
         List<Bytes> absent = new ArrayList<>(0);
@@ -278,7 +283,7 @@ record StoredTableReader(
     @Override
     public void undoLock(Object[] primaryKey, RowLock lock) {
         Bytes key = table.format().key(primaryKey);
-        if (lock.concernsKey()) new ParentLocks(table, store).undoLock(key);
+        if (lock.concernsKey()) new ParentLocks(table, store, session).undoLock(key);
         else store.undoLock(List.of(key));
     }
 
@@ -327,8 +332,15 @@ record StoredTableReader(
         List<@Nullable Object @Nullable []> rows = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
             Bytes value = values.get(i);
-            rows.add(value == null ? null : table.format().decode(keys.get(i), value, columns));
+            rows.add(value == null ? null : decode(keys.get(i), value, columns));
         }
         return rows;
+    }
+
+    private @Nullable Object[] decode(Bytes key, Bytes value, BitSet columns) {
+        RowFormat format = table.format();
+        return format.hasChunks(value)
+                ? format.decode(key, value, columns, new ChunkReader(session, store)::unread)
+                : format.decode(key, value, columns);
     }
 }

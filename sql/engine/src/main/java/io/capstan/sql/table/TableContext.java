@@ -30,6 +30,10 @@ public interface TableContext extends StatementContext {
 
     PushdownMode pushdown();
 
+    /// Charges the statement for a large value. If the node has no room, it waits a while for other
+    /// statements to end before it fails with 53200.
+    void awaitMemory(long bytes);
+
     /// The names of the transaction's present catalog.
     CatalogNamespace names();
 

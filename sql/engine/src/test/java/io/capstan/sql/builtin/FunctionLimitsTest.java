@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FunctionLimitsTest {
     /// A session whose deadline passes after a number of checks.
     private static final class ExpiringContext implements FunctionContext {
-        private int checksLeft = 500;
+        private int checksLeft = 2000;
 
         @Override
         public void checkInterrupt() {
@@ -111,7 +111,7 @@ final class FunctionLimitsTest {
                         Stream.<Object>iterate(
                                         LONG_TEXT,
                                         text -> requireNonNull(trim.invoke(context, text)))
-                                .limit(1000)
+                                .limit(4000)
                                 .toList());
     }
 

@@ -24,7 +24,8 @@ record Transcript(String rule, String text) {
                         "sessions",
                         "cursors",
                         "tools",
-                        "settings")
+                        "settings",
+                        "large-objects")
                 .map(name -> folder.resolve(name + ".txt"))
                 .toList();
     }

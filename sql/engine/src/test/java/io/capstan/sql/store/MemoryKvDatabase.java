@@ -57,6 +57,7 @@ public final class MemoryKvDatabase implements KvDatabase {
     final NavigableMap<Long, Long> timeByUnixMillis = new TreeMap<>();
     final MemoryNotifications notifications = new MemoryNotifications();
     long roundTrips;
+    public long uncheckedReads;
     public volatile CommitProtocol lastCommitProtocol = CommitProtocol.TWO_PHASE;
     int maxRows = KvTransaction.MAX_ROWS;
 

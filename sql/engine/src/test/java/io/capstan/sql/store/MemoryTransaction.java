@@ -119,6 +119,30 @@ final class MemoryTransaction implements KvTransaction {
     }
 
     @Override
+    public List<@Nullable Bytes> getUnchecked(String keyspace, List<Bytes> keys, boolean newest) {
+        synchronized (database) {
+            database.roundTrips++;
+            database.uncheckedReads += keys.size();
+            List<@Nullable Bytes> values = new ArrayList<>();
+            for (Bytes key : keys) {
+                Bytes stored =
+                        database.read(new Address(keyspace, key), newest ? database.time : snapshot)
+                                .value();
+                values.add(
+                        writesTo(keyspace)
+                                .getOrDefault(key, Optional.ofNullable(stored))
+                                .orElse(null));
+            }
+            return values;
+        }
+    }
+
+    @Override
+    public void deleteUnchecked(String keyspace, Bytes key) {
+        delete(keyspace, key);
+    }
+
+    @Override
     public KvPage scan(KvScan scan) {
         return page(scan, false);
     }

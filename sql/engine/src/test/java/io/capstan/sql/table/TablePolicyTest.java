@@ -142,7 +142,7 @@ class TablePolicyTest {
     void keysAndRowsBeyondTheLimitsOfTheStoreAreRefused() {
         db.execute("create table t (k text unique, v text)");
         assertThat(db.outcome("insert into t (k) values (repeat('x', 5000))")).isEqualTo("54000");
-        assertThat(db.outcome("insert into t (v) values (repeat('x', 1100000))"))
+        assertThat(db.outcome("insert into t (v) values (repeat('x', 68000000))"))
                 .isEqualTo("54000");
     }
 }

@@ -5,7 +5,7 @@
 SELECT jsonb_array_elements(from_json => '[1]') -- 0A000
 
 -- Values have lower limits, which protect the heap and the stack.
-SELECT length(repeat('0123456789', 1700000)) -- 54000
+SELECT length(repeat('0123456789', 6800000)) -- 54000
 SELECT cardinality(array_fill(true, '{2000000}')) -- 54000
 SELECT jsonb_typeof((repeat('[', 201) || repeat(']', 201))::jsonb) -- 54001
 

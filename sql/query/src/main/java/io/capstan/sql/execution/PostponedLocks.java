@@ -5,6 +5,7 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.MemoryBudget;
+import io.capstan.sql.type.LargeValue;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -106,11 +107,24 @@ public record PostponedLocks(Execution execution, LockAsFetched.Candidates candi
         List<@Nullable Object[]> found = new ArrayList<>();
         for (Cursor input = rows.input().open(execution, Operator.ALL_ROWS); input.next(); ) {
             if (found.size() - MAX_SPARE_ROWS >= limit) return Optional.empty();
-            found.add(rows.slots().save(execution));
+            found.add(save(rows));
             memory.reserve(found.getLast());
             candidates.found();
         }
         candidates.allFound(memory.reservedBytes());
         return Optional.of(new LockAsFetched(rows, found, limit, candidates));
+    }
+
+    /// Only the chunks of a locked row are sure to outlast the snapshot.
+    private @Nullable Object[] save(LockRows rows) {
+        @Nullable Object[] row = rows.slots().save(execution);
+        for (int i = 0; i < row.length; i++) {
+            int slot = rows.slots().get(i);
+            if (row[i] instanceof LargeValue
+                    && rows.locks().stream()
+                            .noneMatch(lock -> lock.table().slots().toSet().get(slot)))
+                row[i] = LargeValue.load(row[i]);
+        }
+        return row;
     }
 }

@@ -4,6 +4,8 @@ import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.port.RowProgramRunner;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.type.ValueEncoding;
@@ -51,6 +53,7 @@ final class StoredRow {
     boolean next() {
         while (rows.next()) {
             value = rows.value();
+            if (ChunkedValue.anyIn(value)) leaveOutChunks();
             if (value.at(0) == ValueEncoding.ROW_FORMAT) {
                 findColumns();
                 return true;
@@ -59,6 +62,15 @@ final class StoredRow {
                 throw new MalformedDataException("a row has an unknown format");
         }
         return false;
+    }
+
+    /// Chunks may lie in other shards. A program that wants one fails, and the session then reads
+    /// its part.
+    private void leaveOutChunks() {
+        for (ChunkedValue large : ChunkedValue.allIn("", rows.key(), value))
+            if (large.column() < indexByNumber.length && indexByNumber[large.column()] != ABSENT)
+                throw SqlException.unsupported("reading a large value at a shard");
+        value = ChunkedValue.restOf(value);
     }
 
     private void findColumns() {

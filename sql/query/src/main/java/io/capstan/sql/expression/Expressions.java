@@ -6,6 +6,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -94,10 +95,17 @@ public final class Expressions {
     public static @Nullable Object[] evaluate(List<Expression> expressions, Execution execution) {
         @Nullable Object[] values = new @Nullable Object[expressions.size()];
         long computedBytes = 0;
+        long loadedBytes = 0;
         for (int i = 0; i < values.length; i++) {
             Expression expression = expressions.get(i);
-            values[i] = expression.evaluate(execution);
-            if (expression instanceof SlotValue) continue;
+            values[i] = evaluateWithoutLoading(expression, execution);
+            if (values[i] instanceof LargeValue large) {
+                // The statement is charged for the latest value anyway.
+                execution.context().memory().chargePeak(loadedBytes);
+                values[i] = LargeValue.load(large);
+                loadedBytes += Values.sizeBytes(values[i]);
+            }
+            if (expression instanceof SlotValue || expression instanceof Parameter) continue;
             // A single value has a size limit of its own, so only the node can refuse an operator.
             if (values.length > 2
                     || values[i] instanceof String
@@ -112,6 +120,13 @@ public final class Expressions {
         }
         if (computedBytes > 0) execution.adjustOperands(-computedBytes);
         return values;
+    }
+
+    /// A column may give a [LargeValue].
+    static @Nullable Object evaluateWithoutLoading(Expression expression, Execution execution) {
+        return expression instanceof SlotValue column
+                ? execution.get(column.slot())
+                : expression.evaluate(execution);
     }
 
     /// An object that equals the key of another row if no value is distinct from the other's.

@@ -1,7 +1,9 @@
 package io.capstan.sql.expression;
 
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -85,7 +87,9 @@ public sealed interface LogicalExpression extends Expression {
             implements LogicalExpression {
         @Override
         public Object evaluate(Execution execution) {
-            Object value = operand.evaluate(execution);
+            Object value = Expressions.evaluateWithoutLoading(operand, execution);
+            if (value instanceof LargeValue && operand.type().kind() == TypeKind.RECORD)
+                value = LargeValue.load(value);
             if (value instanceof RecordValue row) {
                 return row.values().stream().allMatch(field -> (field == null) != negated);
             }

@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.memory.BlockFile;
 import io.capstan.sql.memory.StatementMemory;
+import io.capstan.sql.type.ValueLimits;
 import io.capstan.sql.type.Values;
 import java.util.BitSet;
 import java.util.Objects;
@@ -23,10 +24,15 @@ public final class MemoryBudget {
     /// A share looks at the free memory whenever it has grown by this much. Less is never spilled.
     private static final int CHECK_STEP_BYTES = 4 << 10;
 
+    /// A row or value of this size cannot be divided or spilled away. So a statement may hold the
+    /// largest one twice beyond its own limit, as a merge of two runs does.
+    private static final long LARGE_ROW_BYTES = 16 << 20;
+
     private final @Nullable MemoryBudget parent;
     private final StatementMemory shared;
     private final long limitBytes;
     private long reservedBytes;
+    private long allowanceBytes;
     private long nextCheckBytes = CHECK_STEP_BYTES;
     private @Nullable BitSet blocks;
 
@@ -53,7 +59,7 @@ public final class MemoryBudget {
     public long freeBytes() {
         return parent != null
                 ? parent.freeBytes()
-                : Math.min(limitBytes - reservedBytes, shared.freeBytes());
+                : Math.min(Math.max(0, limitBytes - reservedBytes), shared.freeBytes());
     }
 
     /// Whether the share holds more than is still free, and could spill. So the first of several
@@ -124,7 +130,10 @@ public final class MemoryBudget {
     }
 
     private void requireWithinLimit(long moreBytes) {
-        if (reservedBytes + moreBytes <= limitBytes) return;
+        if (moreBytes >= LARGE_ROW_BYTES)
+            allowanceBytes =
+                    Math.max(allowanceBytes, 2 * Math.min(moreBytes, ValueLimits.MAX_ROW_BYTES));
+        if (reservedBytes + moreBytes <= limitBytes + allowanceBytes) return;
         throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
                 .withDetail(
                         "The statement needs more than its limit of " + limitBytes / 1024 + " kB.")

@@ -1,6 +1,7 @@
 package io.capstan.sql.expression;
 
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.SqlType;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ public record SlotValue(int slot, SqlType type, @Nullable String table, String n
 
     @Override
     public @Nullable Object evaluate(Execution execution) {
-        return execution.get(slot);
+        return LargeValue.load(execution.get(slot));
     }
 
     @Override

@@ -15,7 +15,9 @@ public record SystemColumn(
         implements Expression {
     @Override
     public @Nullable Object evaluate(Execution execution) {
-        @Nullable Object[] key = Expressions.evaluate(operands, execution);
+        @Nullable Object[] key = new Object[operands.size()];
+        for (int i = 0; i < key.length; i++)
+            key[i] = Expressions.evaluateWithoutLoading(operands.get(i), execution);
         return key[0] == null ? null : ofKey.apply(key);
     }
 

@@ -6,6 +6,7 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.expression.RowMarkers;
 import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeCodec;
@@ -17,7 +18,10 @@ import io.capstan.sql.type.time.Interval;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -42,13 +46,19 @@ public final class RowEncoding {
         ARRAY,
         RECORD,
         MARKER,
-        HANDLED
+        HANDLED,
+        LARGE
     }
 
     private static final Kind[] KINDS = Kind.values();
 
     /// The types of records stay in memory. A statement has few of them.
     private final List<List<SqlType.Field>> recordTypes = new ArrayList<>();
+
+    /// So do references to chunks, which are far smaller than their values.
+    private final List<LargeValue> largeValues = new ArrayList<>();
+
+    private final Map<LargeValue, Integer> largeNumbers = new LinkedHashMap<>();
 
     /// The last value comes first, so that [#read] finds a key that was appended to the row.
     public void writeRow(WireWriter out, @Nullable Object[] row) {
@@ -91,6 +101,11 @@ public final class RowEncoding {
                 row.values().forEach(field -> write(out, field));
             }
             case RowMarkers marker -> begin(out, Kind.MARKER).text(marker.name());
+            case LargeValue large -> {
+                if (largeNumbers.putIfAbsent(large, largeValues.size()) == null)
+                    largeValues.add(large);
+                begin(out, Kind.LARGE).varint(Objects.requireNonNull(largeNumbers.get(large)));
+            }
             default -> writeHandled(out, value);
         }
     }
@@ -135,6 +150,7 @@ public final class RowEncoding {
                 List<SqlType.Field> fields = recordTypes.get(in.varintAsInt());
                 yield new RecordValue(fields, readAll(in, fields.size()));
             }
+            case LARGE -> largeValues.get(in.varintAsInt());
             case MARKER -> RowMarkers.valueOf(in.text());
             case HANDLED -> TypeHandlers.load(TypeCodec.INSTANCE.read(in), in.bytes());
         };

@@ -17,6 +17,7 @@ final class GrantGrammar {
     private GrantGrammar() {}
 
     static Statement statement(Tokens in) {
+        if (in.accept("alter", "large")) return largeObjectOwner(in);
         if (in.acceptPhrase("alter", "default", "privileges")) return defaults(in);
         if (in.acceptPhrase("drop", "owned", "by"))
             return new AccessDdl.DropOwned(RoleGrammar.roles(in), ObjectGrammar.cascade(in));
@@ -35,15 +36,32 @@ final class GrantGrammar {
         if (onlyAdmin || !(onlyOption || in.at("on")))
             return membership(in, grants, privileges, onlyAdmin);
         in.expect("on");
-        AccessDdl.Target target = target(in);
+        List<Long> oids = in.accept("large", "object") ? in.list(GrantGrammar::oid) : List.of();
+        AccessDdl.Target target = oids.isEmpty() ? target(in) : null;
         List<RoleName> grantees = grantees(in, grants);
         boolean option = grants ? in.acceptPhrase("with", "grant", "option") : onlyOption;
         RoleName grantedBy = in.acceptPhrase("granted", "by") ? RoleGrammar.role(in) : null;
-        return new AccessDdl.ChangePrivileges(
+        var change =
                 new AccessDdl.Change(
-                        grants, privileges, grantees, option, !grants && ObjectGrammar.cascade(in)),
-                target,
-                grantedBy);
+                        grants, privileges, grantees, option, !grants && ObjectGrammar.cascade(in));
+        return target == null
+                ? new Command.GrantOnLargeObjects(change, oids, grantedBy)
+                : new AccessDdl.ChangePrivileges(change, target, grantedBy);
+    }
+
+    private static Statement largeObjectOwner(Tokens in) {
+        in.expect("object");
+        long oid = oid(in);
+        in.expect("owner", "to");
+        return new Command.SetLargeObjectOwner(oid, RoleGrammar.role(in));
+    }
+
+    private static long oid(Tokens in) {
+        long oid = LiteralGrammar.signedLong(in);
+        if (oid >>> Integer.SIZE == 0) return oid;
+        throw new SqlException(
+                SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+                "value \"" + oid + "\" is out of range for type oid");
     }
 
     private static Statement membership(
@@ -100,7 +118,7 @@ final class GrantGrammar {
         if (!List.of("to", "from", ",", ".").contains(in.following().syntax())) {
             if (in.at("foreign"))
                 throw in.unsupported("a privilege on a foreign server or data wrapper");
-            if (in.at("large")) throw in.unsupported("a privilege on a large object");
+
             in.refuseAny("a privilege on", "parameter", "tablespace");
             if (in.atAny("function", "procedure", "routine", "type", "domain")) {
                 SchemaObjectKind kind = in.expectConstant(SchemaObjectKind.class);

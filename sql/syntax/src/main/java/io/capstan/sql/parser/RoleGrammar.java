@@ -29,6 +29,7 @@ final class RoleGrammar {
     static boolean isAt(Tokens in) {
         return in.atAny("grant", "revoke", "reassign")
                 || in.at("drop", "owned")
+                || in.at("alter", "large")
                 || in.at("alter", "default")
                 || (in.at("comment", "on") && in.isFollowingBefore("role"))
                 || (in.atAny("create", "alter", "drop")
@@ -38,6 +39,7 @@ final class RoleGrammar {
     static Statement statement(Tokens in) {
         if (in.atAny("grant", "revoke", "reassign")
                 || in.at("drop", "owned")
+                || in.at("alter", "large")
                 || in.at("alter", "default")) return GrantGrammar.statement(in);
         if (in.accept("comment", "on")) {
             in.expect("role");

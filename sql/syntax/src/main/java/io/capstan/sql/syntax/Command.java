@@ -125,4 +125,12 @@ public sealed interface Command extends Statement {
         SEQUENCES,
         TEMP
     }
+
+    /// GRANT or REVOKE. Large objects are no part of the catalog, so this is no schema change.
+    record GrantOnLargeObjects(
+            AccessDdl.Change change, List<Long> oids, @Nullable RoleName grantedBy)
+            implements Command {}
+
+    /// ALTER LARGE OBJECT.
+    record SetLargeObjectOwner(long oid, RoleName owner) implements Command {}
 }

@@ -11,7 +11,8 @@ public enum PrivilegeClass {
     DATABASE('d', "CTc", "Tc"),
     FUNCTION('f', "X", "X"),
     TYPE('T', "U", "U"),
-    LANGUAGE('l', "U", "U");
+    LANGUAGE('l', "U", "U"),
+    LARGE_OBJECT('L', "rw", "");
 
     private final char code;
     private final int all;
@@ -38,6 +39,6 @@ public enum PrivilegeClass {
     }
 
     public String noun() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

@@ -11,7 +11,7 @@ final class UnsupportedFunctions {
                     String.join(
                             "|",
                             "xml\\w+|xpath\\w*",
-                            "lo_\\w+",
+                            "lo_(im|ex)port",
                             "to_ascii",
                             "\\w+_to_xml\\w*",
                             "txid_\\w+|pg_current_snapshot|pg_xact_\\w+",

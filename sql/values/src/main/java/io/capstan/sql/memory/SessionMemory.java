@@ -87,6 +87,11 @@ public final class SessionMemory {
         return STEP_BYTES + takenBytes - usedBytes + node.budget().freeBytes();
     }
 
+    /// Whether the session cannot get so much now, but could if the others held nothing.
+    public boolean lacksForNow(long bytes) {
+        return bytes > freeBytes() && usedBytes + bytes <= node.budget().reserveStartBytes();
+    }
+
     /// Charges bytes, or releases them if the number is negative. A refusal changes nothing.
     void adjust(long bytes) {
         long neededBytes = stepsFor(usedBytes + bytes);

@@ -14,6 +14,7 @@ public final class StatementMemory {
     private long peakBytes = NEGLIGIBLE_BYTES;
     private boolean ended;
     private @Nullable BlockFile file;
+    private @Nullable LoadedValues loaded;
 
     StatementMemory(SessionMemory session) {
         this.session = session;
@@ -45,6 +46,11 @@ public final class StatementMemory {
         return session.freeBytes();
     }
 
+    public LoadedValues loadedValues() {
+        if (loaded == null) loaded = new LoadedValues(this);
+        return loaded;
+    }
+
     public boolean canSpill() {
         return !ended && session.files().isPresent();
     }
@@ -69,6 +75,7 @@ public final class StatementMemory {
     long end() {
         if (file != null) file.close();
         ended = true;
+        loaded = null;
         return chargedBytes;
     }
 }

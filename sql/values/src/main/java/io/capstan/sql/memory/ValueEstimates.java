@@ -10,7 +10,7 @@ public final class ValueEstimates {
     private static final int ELEMENT_BYTES = 96;
 
     /// The limits on one value stop it before it needs more.
-    private static final long MAX_BYTES = 96 << 20;
+    private static final long MAX_BYTES = 384 << 20;
 
     private ValueEstimates() {}
 

@@ -24,6 +24,7 @@ public final class BinaryFormat {
     private BinaryFormat() {}
 
     public static Bytes encode(SqlType type, Object value, TypeContext context) {
+        if (value instanceof Bytes bytes && type.kind() == TypeKind.BYTEA) return bytes;
         return write(new WireWriter(16), type, value, context).take();
     }
 

@@ -24,12 +24,30 @@ public final class ByteaText {
     }
 
     static Bytes parse(String text) {
-        return text.startsWith("\\x") ? parseHex(text.substring(2)) : parseEscaped(text);
+        Bytes value = text.startsWith("\\x") ? parseHex(text, 2) : parseEscaped(text);
+        ValueLimits.checkLength(value.length());
+        return value;
+    }
+
+    /// The UTF-8 of the hexadecimal spelling, without a text in between.
+    static Bytes formatHex(Bytes value) {
+        byte[] out = new byte[2 + 2 * value.length()];
+        out[0] = '\\';
+        out[1] = 'x';
+        for (int i = 0; i < value.length(); i++) {
+            out[2 + 2 * i] = (byte) HexFormat.of().toHighHexDigit(value.at(i));
+            out[3 + 2 * i] = (byte) HexFormat.of().toLowHexDigit(value.at(i));
+        }
+        return Bytes.wrap(out);
     }
 
     public static Bytes parseHex(String text) {
-        var out = new WireWriter();
-        int at = 0;
+        return parseHex(text, 0);
+    }
+
+    private static Bytes parseHex(String text, int from) {
+        var out = new WireWriter(text.length() / 2);
+        int at = from;
         while (at < text.length()) {
             if (Texts.isSpace(text.charAt(at))) {
                 at++;

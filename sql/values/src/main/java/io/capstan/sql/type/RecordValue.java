@@ -9,6 +9,6 @@ import org.jspecify.annotations.Nullable;
 public record RecordValue(List<SqlType.Field> fields, List<@Nullable Object> values) {
     public RecordValue {
         Invariant.check(fields.size() == values.size(), "a record needs one value for each field");
-        ValueLimits.checkHeap(Values.sizeOfAll(values, 1));
+        ValueLimits.checkRecordHeap(Values.sizeOfAll(values, 1));
     }
 }

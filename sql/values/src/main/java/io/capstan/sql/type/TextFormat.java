@@ -76,6 +76,15 @@ public final class TextFormat {
         };
     }
 
+    /// The UTF-8 of [#format].
+    public static Bytes encode(SqlType type, Object value, TypeContext context) {
+        return value instanceof Bytes bytes
+                        && type.kind() == TypeKind.BYTEA
+                        && !context.style().escapesBytes()
+                ? ByteaText.formatHex(bytes)
+                : Bytes.utf8(format(type, value, context));
+    }
+
     /// Reads a value and fits it to the type's modifiers as an assignment does.
     public static Object parse(SqlType type, String text, TypeContext context) {
         return Domains.check(
@@ -84,7 +93,8 @@ public final class TextFormat {
 
     static Object parseUnfitted(SqlType type, String text, TypeContext context) {
         if (type.isDomain()) return parseUnfitted(type.base(), text, context);
-        ValueLimits.checkLength(text.length());
+        // A byte takes two characters or more.
+        if (type.isArray() || type.kind() != TypeKind.BYTEA) ValueLimits.checkLength(text.length());
         if (type.isArray() || type.is(SqlType.JSON) || type.is(SqlType.JSONB))
             context.reserveValue(ValueEstimates.ofParsed(text));
         if (type.isArray())

@@ -78,7 +78,8 @@ public final class ValueEncoding {
         in.raw(Math.max(0, in.varintAsInt() - 1));
     }
 
-    private static Bytes encode(SqlType type, Object value) {
+    /// The content alone.
+    public static Bytes encode(SqlType type, Object value) {
         return switch (type.representation()) {
             case BOOLEAN -> encodeLong((Boolean) value ? 1 : 0);
             case LONG -> encodeLong((Long) value);

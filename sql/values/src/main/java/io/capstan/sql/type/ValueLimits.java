@@ -7,10 +7,16 @@ import io.capstan.sql.error.SqlState;
 /// exceeds one fails with 54000.
 public final class ValueLimits {
     /// Characters of a text, or bytes of a `bytea`.
-    public static final int MAX_LENGTH = 16 << 20;
+    public static final int MAX_LENGTH = 64 << 20;
 
-    /// The estimated heap of a value of any type. A part that is shared counts each time it occurs,
-    /// because printing, comparing and storing the value visit it each time.
+    /// The stored bytes of all values of a row.
+    public static final int MAX_ROW_BYTES = 128 << 20;
+
+    /// The estimated heap of a record, which can be a whole row of text.
+    static final long MAX_RECORD_HEAP_BYTES = 2L * MAX_ROW_BYTES + (1 << 20);
+
+    /// The estimated heap of an array. A part that is shared counts each time it occurs, because
+    /// printing, comparing and storing the value visit it each time.
     public static final long MAX_HEAP_BYTES = 64 << 20;
 
     public static final int MAX_ARRAY_ELEMENTS = 1 << 20;
@@ -34,6 +40,10 @@ public final class ValueLimits {
 
     public static void checkHeap(long bytes) {
         check(bytes, MAX_HEAP_BYTES, "size of a value in bytes");
+    }
+
+    static void checkRecordHeap(long bytes) {
+        check(bytes, MAX_RECORD_HEAP_BYTES, "size of a value in bytes");
     }
 
     public static void checkElements(long count) {

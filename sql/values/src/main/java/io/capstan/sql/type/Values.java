@@ -114,6 +114,7 @@ public final class Values {
             case Bytes bytes -> 2L * OBJECT_BYTES + bytes.length();
             case BigDecimal number -> sizeOf(number);
             case Json json -> json.sizeBytes();
+            case LargeValue _ -> LARGE_BYTES;
             case UnreadValue unread -> sizeBytes(unread.bytes(), depth);
             case ArrayValue array -> sizeOfAll(array.elements(), depth + 1);
             case RecordValue row -> sizeOfAll(row.values(), depth + 1);
@@ -126,7 +127,7 @@ public final class Values {
         long bytes = 2L * OBJECT_BYTES;
         for (Object value : values) {
             bytes += sizeBytes(value, depth);
-            if (bytes > ValueLimits.MAX_HEAP_BYTES) break;
+            if (bytes > ValueLimits.MAX_RECORD_HEAP_BYTES) break;
         }
         return bytes;
     }

@@ -89,6 +89,10 @@ public record Kind(
                                     new SagaSteps(cluster, table, "partitioning=range")),
                     sql("sql", ""),
                     sql("sql-partitioned", "PARTITION BY HASH (k)"),
+                    beside(
+                            "sql-values",
+                            "sql-large-values",
+                            (cluster, table) -> new SqlTable(cluster, table, "", true)),
                     sql("sql-placed", "WITH (placement = 'region=eu')"),
                     sql("sql-directory", "WITH (partitioning = 'directory')"),
                     sql(
@@ -107,7 +111,8 @@ public record Kind(
                                     new SqlTable(
                                             cluster,
                                             table,
-                                            "WITH (replication = 'multi_primary', shards = 2)")),
+                                            "WITH (replication = 'multi_primary', shards = 2)",
+                                            false)),
                     beside("cql", "cql", (cluster, table) -> new CqlTable(cluster, table, "")),
                     beside(
                             "cql",
@@ -143,7 +148,7 @@ public record Kind(
     }
 
     private static Kind sql(String name, String clause) {
-        return beside("sql", name, (cluster, table) -> new SqlTable(cluster, table, clause));
+        return beside("sql", name, (cluster, table) -> new SqlTable(cluster, table, clause, false));
     }
 
     private static Kind beside(

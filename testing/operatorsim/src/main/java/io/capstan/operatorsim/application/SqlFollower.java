@@ -82,7 +82,20 @@ final class SqlFollower implements ChangeReader {
 
     private static void apply(Json change, SortedMap<Integer, Long> mirror) {
         if (Reply.text(change, "op").equals("d")) mirror.remove(number(change, "before", "k"));
-        else mirror.put(number(change, "after", "k"), (long) number(change, "after", "v"));
+        else mirror.put(number(change, "after", "k"), valueOf(change));
+    }
+
+    /// One that nobody has written, if the row's large value is not whole.
+    private static long valueOf(Json change) {
+        long value = number(change, "after", "v");
+        boolean hasBody =
+                Reply.at(change, "after") instanceof Json.Obj row
+                        && row.members().containsKey("body");
+        return !hasBody
+                        || Reply.text(change, "after", "body")
+                                .equals((value + " ").repeat(SqlTable.BODY_REPEATS))
+                ? value
+                : -1;
     }
 
     private static int number(Json change, String... path) {

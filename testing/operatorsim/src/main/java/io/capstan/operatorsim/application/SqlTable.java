@@ -16,9 +16,14 @@ import java.util.TreeMap;
 /// table has transactions.
 ///
 /// @param clause what follows the columns in `CREATE TABLE`
-record SqlTable(Cluster cluster, String name, String clause) implements Application {
+/// @param hasChunks whether each row also has a large value, which repeats its number
+record SqlTable(Cluster cluster, String name, String clause, boolean hasChunks)
+        implements Application {
     private static final String DATABASE = "shop";
     private static final String WORKLOAD_DATABASE = "capstan";
+
+    static final int BODY_REPEATS = 600;
+    private static final String BODY = "repeat(v || ' ', " + BODY_REPEATS + ")";
 
     private boolean hasTransactions() {
         return !clause.contains("replication");
@@ -28,7 +33,12 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
     public void create() {
         if (executeIn("postgres", "SELECT 1 FROM pg_database WHERE datname = '" + DATABASE + "'")
                 .isEmpty()) executeIn("postgres", "CREATE DATABASE " + DATABASE);
-        execute("CREATE TABLE IF NOT EXISTS # (k int PRIMARY KEY, v bigint) " + clause);
+        execute(
+                "CREATE TABLE IF NOT EXISTS # (k int PRIMARY KEY, v bigint"
+                        + (hasChunks
+                                ? ", body text GENERATED ALWAYS AS (" + BODY + ") STORED) "
+                                : ") ")
+                        + clause);
         if (clause.startsWith("PARTITION"))
             for (int part = 0; part < 2; part++)
                 execute(
@@ -88,7 +98,14 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
 
     private SortedMap<Integer, Long> select(String condition) {
         SortedMap<Integer, Long> values = new TreeMap<>();
-        for (List<String> row : execute("SELECT k, v FROM #" + condition))
+        for (List<String> row :
+                execute(
+                        "SELECT k, "
+                                + (hasChunks
+                                        ? "CASE body WHEN " + BODY + " THEN v ELSE -1 END"
+                                        : "v")
+                                + " FROM #"
+                                + condition))
             values.put(Integer.valueOf(row.getFirst()), Long.valueOf(row.getLast()));
         return values;
     }
@@ -155,6 +172,7 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
                                 && process.client().seemsActive(Feature.FRESH_SNAPSHOTS);
                 if (hasTransactions() && !isFresh)
                     connection.execute("SET capstan.consistency = linearizable");
+                if (hasChunks) connection.execute("SET capstan.chunk_threshold = '1kB'");
                 List<List<String>> rows = List.of();
                 for (String statement : sql.split("; ", -1))
                     rows = connection.execute(statement).rows();

@@ -5,6 +5,7 @@ import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.StandingWork;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sqlstore.change.KeyedFeed;
 import io.capstan.sqlstore.sink.SinkMessage;
@@ -64,7 +65,10 @@ public final class SimulatedTarget implements SimulatedJobs.Kind, KeyedFeed.Righ
     public StandingWork on(JobNode node, SimulatedJobs jobs) {
 
         return new SinkWork(
-                node, (job, _) -> new Connection(job, node.client().runtime(), jobs), this);
+                node,
+                NodeMemory.UNLIMITED,
+                (job, _) -> new Connection(job, node.client().runtime(), jobs),
+                this);
     }
 
     @Override

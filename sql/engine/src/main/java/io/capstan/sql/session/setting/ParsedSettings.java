@@ -24,6 +24,7 @@ public record ParsedSettings(
         PushdownMode pushdown,
         long statementMemoryBytes,
         int stagingRows,
+        int chunkThresholdBytes,
         long statementTimeoutMillis,
         long lockTimeoutMillis,
         long idleTimeoutMillis,
@@ -58,6 +59,11 @@ public record ParsedSettings(
                                 Amount.STAGING_ROWS.parse(
                                         Setting.STAGING_THRESHOLD,
                                         values.apply(Setting.STAGING_THRESHOLD)),
+                (int)
+                                Amount.CHUNK_THRESHOLD.parse(
+                                        Setting.CHUNK_THRESHOLD,
+                                        values.apply(Setting.CHUNK_THRESHOLD))
+                        << 10,
                 millis.apply(Setting.STATEMENT_TIMEOUT),
                 millis.apply(Setting.LOCK_TIMEOUT),
                 millis.apply(Setting.IDLE_TIMEOUT),

@@ -36,6 +36,11 @@ public enum Setting implements SettingDefinition {
             "The consistency level, with its fallbacks; empty for each table's own."),
     SESSION_TOKEN(
             "capstan.session_token", "", ANY_TEXT, "What reads at a session level must include."),
+    CHUNK_THRESHOLD(
+            "capstan.chunk_threshold",
+            "1MB",
+            SettingType.CHUNK_THRESHOLD,
+            "The size beyond which a row stores its large values in chunks."),
     STAGING_THRESHOLD(
             "capstan.staging_threshold",
             "100000",

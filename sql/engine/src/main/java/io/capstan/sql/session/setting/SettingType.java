@@ -23,6 +23,7 @@ interface SettingType {
                     fixed(setting.initialValue()).normalize(setting, onOrOff(setting, value));
     SettingType DURATION = Amount.TIMEOUT;
     SettingType MEMORY = Amount.STATEMENT_MEMORY;
+    SettingType CHUNK_THRESHOLD = Amount.CHUNK_THRESHOLD;
     SettingType STAGING_ROWS = Amount.STAGING_ROWS;
     SettingType ISOLATION =
             oneOf("serializable", "repeatable read", "read committed", "read uncommitted");

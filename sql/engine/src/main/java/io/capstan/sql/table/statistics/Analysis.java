@@ -78,7 +78,9 @@ record Analysis(
             wanted.set(position);
             var analysis = new ColumnAnalysis(column);
             for (KvPage.Entry row : rows)
-                analysis.add(format.decode(row.key(), row.value(), wanted)[position]);
+                analysis.add(
+                        format.decode(row.key(), row.value(), wanted, (large, _) -> large)[
+                                position]);
             int listLength = Math.min(MAX_LIST_LENGTH, MAX_LISTED_VALUES / table.columns().size());
             columns.add(analysis.finish(tableRows, listLength));
             endBatch(database, startMicros, 0);

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.statistics;
 
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.type.TypeCodec;
@@ -42,6 +43,11 @@ final class ColumnAnalysis {
     void add(@Nullable Object value) {
         if (value == null) {
             nulls++;
+            return;
+        }
+        if (value instanceof ChunkedValue large) {
+            bytes += large.length();
+            wideValues++;
             return;
         }
         encoded.clear();

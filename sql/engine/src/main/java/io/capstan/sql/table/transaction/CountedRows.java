@@ -36,6 +36,12 @@ public record CountedRows(
     }
 
     @Override
+    public List<@Nullable Bytes> getChunks(List<Bytes> keys) {
+        count(keys, true);
+        return rows.getChunks(keys);
+    }
+
+    @Override
     public KvPage scan(KvScan scan) {
         Bytes first = keyspace.ordered() ? routingKey(scan.from()) : Bytes.EMPTY;
         traffic.countRoundTrips(1);

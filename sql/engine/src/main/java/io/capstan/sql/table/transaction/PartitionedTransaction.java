@@ -97,6 +97,17 @@ final class PartitionedTransaction implements KvTransaction {
     }
 
     @Override
+    public List<@Nullable Bytes> getUnchecked(String keyspace, List<Bytes> keys, boolean newest) {
+        return store.getUnchecked(keyspace, stored(keyspace, keys), newest);
+    }
+
+    @Override
+    public void deleteUnchecked(String keyspace, Bytes key) {
+        hasOnlyRead = false;
+        store.deleteUnchecked(keyspace, PartitionedKeys.stored(keyspace, key));
+    }
+
+    @Override
     public KvPage scan(KvScan scan) {
         return PartitionedScan.read(scan, store::scan);
     }

@@ -18,6 +18,11 @@ public interface RowStore extends WriteTarget, ScanSource {
         return getAll(keys);
     }
 
+    /// [#getAll] for the chunks of a row that this store has returned.
+    default List<@Nullable Bytes> getChunks(List<Bytes> keys) {
+        return TransactionChunks.requireAll(getAll(keys));
+    }
+
     /// For the scans of a plan, which may run on the event loop. With `readsRows`, they read index
     /// entries whose rows the caller will read next.
     default ScanSource forPlan(boolean readsRows) {

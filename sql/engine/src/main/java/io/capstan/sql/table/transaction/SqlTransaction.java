@@ -45,12 +45,14 @@ public final class SqlTransaction {
         private final TemporaryObjects.Savepoint temporary;
         private final @Nullable HeldWrite held;
         private final int availableRows;
+        private final int chunks;
 
         private Savepoint(SqlTransaction transaction) {
             temporary = transaction.database.temporary().savepoint();
             held = transaction.quorumWrites.held;
             availableRows =
                     transaction.available == null ? 0 : transaction.available.held().savepoint();
+            chunks = transaction.chunks == null ? 0 : transaction.chunks.savepoint();
             writes = transaction.store.savepoint();
             dependencies = transaction.checks.written().size();
             base = transaction.schema.committed();
@@ -76,6 +78,8 @@ public final class SqlTransaction {
     private final SkippedLocks skipped = new SkippedLocks();
     private boolean needsNoCatalogRead;
     private @Nullable AvailableWrites available;
+    private @Nullable TransactionChunks chunks;
+    private @Nullable LargeObjects largeObjects;
     private boolean inBlock;
     private boolean protectsTables;
     private boolean hasFixedSnapshot;
@@ -202,6 +206,23 @@ public final class SqlTransaction {
         return available;
     }
 
+    public TransactionChunks chunks() {
+        if (chunks == null) chunks = new TransactionChunks(this);
+        return chunks;
+    }
+
+    public LargeObjects largeObjects() {
+        database.waitLimit().requireThread();
+        levels.requireSnapshot();
+        if (largeObjects == null) largeObjects = new LargeObjects(this);
+        return largeObjects;
+    }
+
+    /// False if none of the table's rows that it has locked or written refers to chunks.
+    public boolean hasMetChunks(TableDefinition table) {
+        return chunks != null && chunks.hasNotedReferences(table);
+    }
+
     boolean holdsAvailableRows() {
         return available != null && !available.held().all().isEmpty();
     }
@@ -219,7 +240,9 @@ public final class SqlTransaction {
     }
 
     public long heapBytes() {
-        return store.heapBytes() + (available == null ? 0 : available.heapBytes());
+        return store.heapBytes()
+                + (available == null ? 0 : available.heapBytes())
+                + (chunks == null ? 0 : chunks.heapBytes());
     }
 
     /// The catalog, with the transaction's own changes.
@@ -320,6 +343,7 @@ public final class SqlTransaction {
     /// gets the same [answers][StatementReads].
     public void rewind(Savepoint beforeStatement) {
         store.rollbackTo(beforeStatement.writes);
+        if (chunks != null) chunks.rollbackTo(beforeStatement.chunks);
         quorumWrites.held = beforeStatement.held;
         if (available != null) available.held().rollbackTo(beforeStatement.availableRows);
         database.temporary().rollbackTo(beforeStatement.temporary);
@@ -351,7 +375,10 @@ public final class SqlTransaction {
 
     /// Whether its reads, locks and commit can be suspended.
     public boolean canSuspend() {
-        return !schema.isChanging() && quorumWrites.held == null && levels.canSuspend();
+        return !schema.isChanging()
+                && quorumWrites.held == null
+                && levels.canSuspend()
+                && (chunks == null || !chunks.hasWorkAtCommit());
     }
 
     /// Notes that the statement reads or writes the table's rows. If the transaction has changed
@@ -671,6 +698,7 @@ public final class SqlTransaction {
 
     public void rollbackTo(Savepoint savepoint) {
         store.rollbackTo(savepoint.writes);
+        if (chunks != null) chunks.rollbackTo(savepoint.chunks);
         quorumWrites.held = savepoint.held;
         if (available != null) available.held().rollbackTo(savepoint.availableRows);
         schema.rollbackTo(savepoint.base, savepoint.edited);
@@ -698,6 +726,8 @@ public final class SqlTransaction {
         if (protectsTables && isolation == Isolation.READ_COMMITTED)
             dependencies.passSharedFences(schema.committed(), store);
         dependencies.completeTableLocks(schema.committed());
+        if (chunks != null) chunks.beforeCommit();
+        if (largeObjects != null) largeObjects.beforeCommit();
         if (!schema.isChanging()) {
             commitWithAvailableRows(this::commitRows);
             quorumWrites.commit();

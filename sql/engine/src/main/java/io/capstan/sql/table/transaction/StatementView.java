@@ -245,6 +245,11 @@ public final class StatementView {
         }
 
         @Override
+        public List<@Nullable Bytes> getChunks(List<Bytes> keys) {
+            return rows.getChunks(keys);
+        }
+
+        @Override
         public KvPage scan(KvScan scan) {
             KvPage page = rows.scan(scan);
             if (earlier.isEmpty()) return page;

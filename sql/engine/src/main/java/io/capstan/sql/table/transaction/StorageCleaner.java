@@ -142,7 +142,7 @@ public final class StorageCleaner {
                 new AvailableStorage(database, available.get(keyspace))
                         .remove(claim.storageId(), () -> pinIfHeld(claim).isPresent());
             else if (!used.containsKey(claim.storageId()))
-                removeRows(claim, garbage.records().size() <= MAX_RECORDS_FOR_PAUSES);
+                removeStorage(claim, garbage.records().size() <= MAX_RECORDS_FOR_PAUSES);
             deleteIfHeld(claim, database.keyspace(), List.of(record));
         }
         if (keepsSome)
@@ -222,17 +222,26 @@ public final class StorageCleaner {
         return true;
     }
 
-    private void removeRows(Claim claim, boolean mayPause) {
+    /// A load writes chunks before their rows, so storage without rows may have some.
+    private void removeStorage(Claim claim, boolean mayPause) {
+        Optional<Keyspace> keyspace =
+                database.store().keyspaces().stream()
+                        .filter(found -> found.name().equals(claim.keyspace()))
+                        .findFirst();
+        boolean quorum = keyspace.filter(found -> !found.transactional()).isPresent();
+        removeRows(claim, claim.storageId(), quorum, mayPause);
+        if (!quorum && keyspace.map(Keyspace::ordered).orElse(true))
+            removeRows(claim, StorageKeys.chunksOf(claim.storageId()), false, mayPause);
+    }
+
+    private void removeRows(Claim claim, int storageId, boolean quorum, boolean mayPause) {
         KvDatabase store = database.store();
         String keyspace = claim.keyspace();
-        boolean quorum =
-                store.keyspaces().stream()
-                        .anyMatch(found -> found.name().equals(keyspace) && !found.transactional());
+
         Optional<PinnedKeyspace> pinned = quorum ? pinIfHeld(claim) : Optional.empty();
         if (quorum && pinned.isEmpty()) return;
         KvScan all =
-                KvScan.ofPrefix(
-                        keyspace, StorageKeys.prefix(claim.storageId()), KvCursor.MAX_PAGE_ROWS);
+                KvScan.ofPrefix(keyspace, StorageKeys.prefix(storageId), KvCursor.MAX_PAGE_ROWS);
         Function<KvScan, KvPage> source =
                 scan -> {
                     database.waitLimit().check();
@@ -263,7 +272,7 @@ public final class StorageCleaner {
                         keyspace,
                         new KeyRange(
                                 page.getFirst().key(),
-                                StorageKeys.prefix(claim.storageId()).prefixEnd()),
+                                StorageKeys.prefix(page.getFirst().key().intAt(0)).prefixEnd()),
                         new KvShards.Guard(
                                 database.keyspace(), StorageKeys.CLEANER_EPOCH, claim.epoch()));
         return store.get(keyspace, page.getLast().key(), Consistency.LINEARIZABLE) == null;

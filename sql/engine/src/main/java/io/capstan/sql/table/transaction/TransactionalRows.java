@@ -50,6 +50,11 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     }
 
     @Override
+    public List<@Nullable Bytes> getChunks(List<Bytes> keys) {
+        return transaction.chunks().read(keyspace(), keys);
+    }
+
+    @Override
     public KvPage scan(KvScan scan) {
         return transaction.read(table, store -> store.scan(scan));
     }

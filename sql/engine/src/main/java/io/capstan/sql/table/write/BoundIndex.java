@@ -11,6 +11,7 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.KeyFormat;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -74,7 +75,9 @@ final class BoundIndex {
         for (int i = 0; i < values.length; i++) {
             RowExpression expression = expressions.get(i);
             values[i] =
-                    expression == null ? row[positions[i]] : expression.evaluate(execution, row);
+                    expression == null
+                            ? LargeValue.load(row[positions[i]])
+                            : expression.evaluate(execution, row);
         }
         return values;
     }

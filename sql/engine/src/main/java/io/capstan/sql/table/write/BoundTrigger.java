@@ -15,6 +15,7 @@ import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.SqlType;
 import java.util.Arrays;
@@ -159,7 +160,8 @@ final class BoundTrigger {
         return row == null
                 ? null
                 : new RecordValue(
-                        described.rowType().fields(), Arrays.asList(Arrays.copyOf(row, width())));
+                        described.rowType().fields(),
+                        Arrays.asList(LargeValue.loadAll(Arrays.copyOf(row, width()))));
     }
 
     /// The visible columns of both rows, as a queue keeps them.

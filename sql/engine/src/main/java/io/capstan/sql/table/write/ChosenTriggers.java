@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.store.Suspension;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.RecordValue;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,18 +81,24 @@ final class ChosenTriggers {
 
     /// Each trigger may change the new row, which happens in place. False if one cancels the
     /// change. `changed` hears of each trigger that has returned a new row.
+    @SuppressWarnings(
+            "ReferenceEquality") // a value that the trigger has left alone keeps its chunks
     boolean fireBeforeRow(RowChange change, Consumer<TriggerDefinition> changed) {
         @Nullable Object[] after = change.after();
         for (Choice choice : beforeRow) {
             if (!choice.condition.test(change)) continue;
-            RecordValue result = choice.trigger.fire(operation, change, List.of(), context);
+            @Nullable Object[] loaded = after == null ? null : LargeValue.loadAll(after);
+            RecordValue result =
+                    choice.trigger.fire(
+                            operation, new RowChange(change.before(), loaded), List.of(), context);
             if (result == null) {
                 // No commit verifies a row that is not written, so it must have been locked.
                 if (!context.transaction().stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;
                 return false;
             }
-            if (after == null) continue;
-            for (int i = 0; i < choice.trigger.width(); i++) after[i] = result.values().get(i);
+            if (after == null || loaded == null) continue;
+            for (int i = 0; i < choice.trigger.width(); i++)
+                if (result.values().get(i) != loaded[i]) after[i] = result.values().get(i);
             changed.accept(choice.trigger.definition());
         }
         return true;

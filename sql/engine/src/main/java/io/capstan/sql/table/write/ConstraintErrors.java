@@ -12,6 +12,7 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
@@ -158,7 +159,7 @@ public record ConstraintErrors(StoredTable table, TypeContext context) {
         List<FailingRow.Value> texts = new ArrayList<>();
         for (Column column : relation.columns()) {
             if (column.hidden() && !column.isAddedLater()) continue;
-            Object value = row[texts.size()];
+            Object value = LargeValue.load(row[texts.size()]);
             String text = value == null ? "null" : TextFormat.format(column.type(), value, context);
             boolean fits = text.codePointCount(0, text.length()) <= MAX_SHOWN_CHARACTERS;
             texts.add(

@@ -130,7 +130,8 @@ public final class DeferrableKeys {
                                 context.transaction()
                                         .rows(table)
                                         .getAll(List.of(rowKey))
-                                        .getFirst()));
+                                        .getFirst()),
+                        context);
         if (!mustBeUnique(index, TableLink.valuesOf(table, index.columns(), row))) return;
         var errors = new ConstraintErrors(stored, context.functions());
         throw errors.existingDuplicate(index, errors.describe(index.columns(), row));

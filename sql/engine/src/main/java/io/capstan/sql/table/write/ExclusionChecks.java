@@ -198,7 +198,7 @@ public final class ExclusionChecks {
             Exclusion.Member member =
                     value == null
                             ? null
-                            : exclusion.member(table.decode(key, value), key, execution);
+                            : exclusion.member(table.decode(key, value, context), key, execution);
             if (member != null) members.add(member);
         }
         return members;

@@ -121,7 +121,7 @@ record ReferentialAction(
             Bytes value = values.next();
             if (value == null && !child.hasRowId()) context.rowVanished();
             if (value == null) continue;
-            @Nullable Object[] row = child.decode(key, value);
+            @Nullable Object[] row = child.decode(key, value, context);
             if (link.isSameKey(link.keyOfChild(row), oldKey)) children.add(row);
         }
         return children;

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.Values;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Splits rows into batches, each of which costs one round trip to lock.
 public final class RowBatches {
     private static final int MAX_ROWS = 4000;
-    private static final long MAX_HEAP_BYTES = 2 << 20;
+    public static final long MAX_HEAP_BYTES = 2 << 20;
 
     private final RowCursor source;
     private final TypeContext interrupts;
@@ -98,7 +99,15 @@ public final class RowBatches {
             }
             taker.accept(row);
             rowCount++;
-            for (Object value : row) bytes += Values.sizeBytes(value);
+            bytes += heapBytes(row);
         }
+    }
+
+    /// Values in chunks count too, because a trigger or an index may read them.
+    public static long heapBytes(@Nullable Object[] row) {
+        long bytes = 0;
+        for (Object value : row)
+            bytes += value instanceof LargeValue large ? large.length() : Values.sizeBytes(value);
+        return bytes;
     }
 }

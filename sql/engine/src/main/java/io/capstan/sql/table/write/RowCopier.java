@@ -40,13 +40,16 @@ public final class RowCopier {
     private final WritableTable target;
     private final RowRules rules;
     private final KvIngest ingest;
+    private final ChunkCopier chunks;
     private final Optional<RowCells> sourceCells;
     private final Optional<RowCells> targetCells;
 
     /// Far below the timestamps of users, so that their writes win whatever the clocks say.
     private long cellTimestamp;
 
-    public RowCopier(WriteContext context, TableDefinition from, TableDefinition to) {
+    /// `keepAlive` runs between the chunks of large values.
+    public RowCopier(
+            WriteContext context, TableDefinition from, TableDefinition to, Runnable keepAlive) {
         database = context.transaction().database();
         store = database.store().conversions();
         source = context.writable(from).stored();
@@ -55,6 +58,7 @@ public final class RowCopier {
         sourceCells = Optional.of(from).filter(TableDefinition::hasCells).map(RowCells::new);
         targetCells = Optional.of(to).filter(TableDefinition::hasCells).map(RowCells::new);
         ingest = database.store().ingest(keyspaceOf(target.stored()), database.waitLimit());
+        chunks = new ChunkCopier(context, source, target.stored(), ingest, keepAlive);
     }
 
     /// The old rows lie in this range, perhaps among other keys.
@@ -105,7 +109,10 @@ public final class RowCopier {
                         rows.stream()
                                 .flatMap(row ->
                                         format
-                                                .replacing(targetKey(row), row.value(), timestamp)
+                                                .replacing(
+                                                        targetKey(row),
+                                                        chunks.copy(row, targetKey(row), null),
+                                                        timestamp)
                                                 .stream())
                                 .toList());
     }
@@ -129,14 +136,18 @@ public final class RowCopier {
     }
 
     private void write(List<Change> rows) {
-        Set<Bytes> removed = entriesCopiedBefore(rows);
+        Map<Bytes, @Nullable Bytes> copied = copiedBefore(rows);
+        Set<Bytes> removed = ownEntries(copied);
         for (Change row : rows) {
-            if (row.value() == null) {
+            Bytes before = copied.get(targetKey(row));
+            Bytes value = chunks.copy(row, targetKey(row), before);
+            chunks.removeUnused(targetKey(row), before, value);
+            if (value == null) {
                 removed.add(targetKey(row));
                 continue;
             }
-            ingest.put(storedKey(targetKey(row)), row.value(), row.expiry());
-            for (BoundIndex.Entry entry : entriesOf(targetKey(row), row.value())) {
+            ingest.put(storedKey(targetKey(row)), value, row.expiry());
+            for (BoundIndex.Entry entry : entriesOf(targetKey(row), value)) {
                 removed.remove(entry.key());
                 ingest.put(storedKey(entry.key()), entry.value());
             }
@@ -145,16 +156,23 @@ public final class RowCopier {
         ingest.flush();
     }
 
-    /// Leaves out the unique entries that other rows have taken since.
-    private Set<Bytes> entriesCopiedBefore(List<Change> rows) {
-        Set<Bytes> own = new TreeSet<>();
-        if (target.indexes().isEmpty()) return own;
+    /// The earlier states of these rows in the target, if anything else depends on them.
+    private Map<Bytes, @Nullable Bytes> copiedBefore(List<Change> rows) {
+        Map<Bytes, @Nullable Bytes> copied = new TreeMap<>();
+        if (target.indexes().isEmpty() && !chunks.hasCopied()) return copied;
         List<Bytes> keys =
                 rows.stream().filter(row -> !row.isFirst()).map(this::targetKey).toList();
         Iterator<@Nullable Bytes> values = read(target.stored(), keys);
+        for (Bytes key : keys) copied.put(key, values.next());
+        return copied;
+    }
+
+    /// Leaves out the unique entries that other rows have taken since.
+    private Set<Bytes> ownEntries(Map<Bytes, @Nullable Bytes> copied) {
+        Set<Bytes> own = new TreeSet<>();
         List<BoundIndex.Entry> unique = new ArrayList<>();
-        for (Bytes key : keys)
-            for (BoundIndex.Entry entry : entriesOf(key, values.next())) {
+        for (Bytes key : copied.keySet())
+            for (BoundIndex.Entry entry : entriesOf(key, copied.get(key))) {
                 if (entry.index().definition().isUnique()) unique.add(entry);
                 else own.add(entry.key());
             }
@@ -168,7 +186,7 @@ public final class RowCopier {
     private List<BoundIndex.Entry> entriesOf(Bytes key, @Nullable Bytes value) {
         return value == null || target.indexes().isEmpty()
                 ? List.of()
-                : rules.keyed(target.stored().decode(key, value)).entries();
+                : rules.keyed(chunks.decode(key, value)).entries();
     }
 
     private Iterator<@Nullable Bytes> read(StoredTable table, List<Bytes> keys) {
@@ -188,7 +206,7 @@ public final class RowCopier {
         return PartitionedKeys.stored(keyspaceOf(target.stored()), key);
     }
 
-    private static String keyspaceOf(StoredTable table) {
+    static String keyspaceOf(StoredTable table) {
         return table.definition().storage().keyspace().name();
     }
 }

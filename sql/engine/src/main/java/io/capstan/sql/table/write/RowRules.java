@@ -2,7 +2,6 @@ package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
-import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -177,31 +176,14 @@ public final class RowRules {
     /// The stored row, if it exists and has an index entry with this key.
     @Nullable Object @Nullable [] ownerOf(Bytes entryKey, Bytes rowKey, @Nullable Bytes stored) {
         if (stored == null) return null;
-        @Nullable Object[] row = table.stored().decode(rowKey, stored);
+        @Nullable Object[] row = table.stored().decode(rowKey, stored, context);
         return keyed(row).entries().stream().anyMatch(entry -> entry.key().equals(entryKey))
                 ? row
                 : null;
     }
 
-    Bytes encode(@Nullable Object[] row) {
-        Bytes value = table.stored().format().value(row);
-        requireSize(value.length());
-        return value;
-    }
-
-    void encode(@Nullable Object[] row, WireWriter out) {
-        int start = out.size();
-        table.stored().format().writeValue(row, out);
-        requireSize(out.size() - start);
-    }
-
-    private static void requireSize(int bytes) {
-        if (bytes <= RequestLimits.MAX_VALUE_BYTES) return;
-        throw SqlErrors.of(
-                SqlState.PROGRAM_LIMIT_EXCEEDED,
-                "row is too big: size %s, maximum size %s",
-                bytes,
-                RequestLimits.MAX_VALUE_BYTES);
+    RowEncoder encoder() {
+        return new RowEncoder(table.stored(), context);
     }
 
     /// The row's key in an index, as in `(a, b)=(1, 2)`.

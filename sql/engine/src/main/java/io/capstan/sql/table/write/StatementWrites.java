@@ -74,8 +74,7 @@ public final class StatementWrites {
         var buffer = new WriteBuffer(context, definition, definition.storageIds());
         if (table.stored().hasDescendants())
             return new TreeWriter(table, buffer, foreignKeys, context);
-        return new TableWriter(
-                table, new RowRules(table, context), buffer, foreignKeys, context.statistics());
+        return new TableWriter(table, new RowRules(table, context), buffer, foreignKeys, context);
     }
 
     ForeignKeyChecks foreignKeys() {

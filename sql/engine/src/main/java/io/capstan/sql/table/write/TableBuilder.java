@@ -96,7 +96,7 @@ public final class TableBuilder {
         buffer.lock(rows.stream().flatMap(row -> row.uniqueKeysIn(unique).stream()).toList());
         for (KeyedRow row : rows) {
             for (IndexDefinition index : unique) requireUnique(row, index, buffer);
-            if (writesRows) buffer.write(row.key(), rules.encode(row.values()));
+            if (writesRows) buffer.write(row.key(), rules.encoder().encode(row, List.of()));
             for (BoundIndex.Entry entry : row.entries()) {
                 if (storageIds.contains(entry.index().definition().storageId()))
                     buffer.write(entry.key(), entry.value());

@@ -3,12 +3,15 @@ package io.capstan.sql.table.write;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.table.ChunkReader;
 import io.capstan.sql.table.KeyFormat;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.RowStore;
@@ -47,6 +50,7 @@ public final class TableCheck {
     private final Map<Integer, Long> foundEntries = new LinkedHashMap<>();
     private final Set<Bytes> missingUniqueKeys = new TreeSet<>();
     private int missingKeyBytes;
+    private long referencedChunks;
 
     public TableCheck(WriteContext context, TableDefinition definition) {
         this.context = context;
@@ -67,6 +71,17 @@ public final class TableCheck {
                 });
         for (BoundIndex index : table.indexes())
             if (index.definition().isValid()) countEntries(index.definition(), progress);
+        Keyspace keyspace = stored.definition().storage().keyspace();
+        // A transaction that writes deletes its old chunks only when it commits.
+        if (keyspace.transactional()
+                && keyspace.ordered()
+                && !stored.definition().storage().isKeyValueTable()
+                && !context.transaction().chunks().hasDiscarded()) {
+            long surplus =
+                    count(StorageKeys.chunksOf(stored.definition().storage().id()), progress)
+                            - referencedChunks;
+            if (surplus > 0) damage.surplusChunks(surplus);
+        }
         return damage.problems();
     }
 
@@ -80,7 +95,7 @@ public final class TableCheck {
     private void checkRows(List<KvPage.Entry> page) {
         List<KeyedRow> rows = new ArrayList<>();
         for (KvPage.Entry entry : page) {
-            KeyedRow row = read(entry.key(), entry.value());
+            KeyedRow row = hasWholeValues(entry) ? read(entry.key(), entry.value()) : null;
             if (row == null) damage.unreadableRow(entry.key());
             else rows.add(row);
         }
@@ -91,10 +106,27 @@ public final class TableCheck {
                 link.byHolder(rows, KeyedRow::values, context).forEach(this::checkParents);
     }
 
+    private boolean hasWholeValues(KvPage.Entry row) {
+        if (!stored.format().hasChunks(row.value())) return true;
+        try {
+            List<ChunkedValue> values =
+                    ChunkedValue.allIn(
+                            stored.definition().storage().keyspace().name(),
+                            row.key(),
+                            row.value());
+            for (ChunkedValue value : values) referencedChunks += value.chunkCount();
+            return values.stream()
+                    .allMatch(value ->
+                            new ChunkReader(context, store).withContent(value, 1, _ -> true));
+        } catch (MalformedDataException _) {
+            return false;
+        }
+    }
+
     /// Null if the bytes are no row of the table, or not the one with this key.
     private @Nullable KeyedRow read(Bytes key, Bytes value) {
         try {
-            KeyedRow row = rules.keyed(stored.decode(key, value));
+            KeyedRow row = rules.keyed(stored.decode(key, value, context));
             return row.key().equals(key) ? row : null;
         } catch (MalformedDataException _) {
             return null;
@@ -166,14 +198,20 @@ public final class TableCheck {
     }
 
     private void countEntries(IndexDefinition index, LongConsumer progress) {
-        long surplus = -foundEntries.getOrDefault(index.oid(), 0L);
-        KvCursor entries = pages(index.storageId());
+        long surplus =
+                count(index.storageId(), progress) - foundEntries.getOrDefault(index.oid(), 0L);
+        if (surplus > 0) damage.surplusEntries(index, surplus);
+    }
+
+    private long count(int storageId, LongConsumer progress) {
+        long count = 0;
+        KvCursor entries = pages(storageId);
         for (var page = entries.nextPage(); !page.isEmpty(); page = entries.nextPage()) {
             context.functions().checkInterrupt();
-            surplus += page.size();
+            count += page.size();
             progress.accept(page.size());
         }
-        if (surplus > 0) damage.surplusEntries(index, surplus);
+        return count;
     }
 
     private void checkParents(TableLink link, List<KeyedRow> rows) {
@@ -220,7 +258,8 @@ public final class TableCheck {
             Bytes value = values.next();
             try {
                 if (value != null)
-                    found.add(link.parentEntry(link.keyOfParent(parent.decode(key, value))));
+                    found.add(
+                            link.parentEntry(link.keyOfParent(parent.decode(key, value, context))));
             } catch (MalformedDataException _) {
                 // The check of the parent names this row; its children count as orphans.
             }

@@ -24,6 +24,7 @@ public final class TableDamage {
         DUPLICATE_KEY,
         MISSING_ENTRY,
         SURPLUS_ENTRY,
+        SURPLUS_CHUNK,
         NULL_VALUE,
         FAILED_CHECK,
         MISSING_PARENT
@@ -75,6 +76,14 @@ public final class TableDamage {
 
     void surplusEntries(IndexDefinition index, long count) {
         add(new Place(name(index), Kind.SURPLUS_ENTRY), count, () -> null, reindex(index));
+    }
+
+    void surplusChunks(long count) {
+        add(
+                new Place(table.name(), Kind.SURPLUS_CHUNK),
+                count,
+                () -> null,
+                "they only take space; TRUNCATE or a rewrite by ALTER TABLE frees it");
     }
 
     void nullValue(TableColumn column, KeyedRow row) {

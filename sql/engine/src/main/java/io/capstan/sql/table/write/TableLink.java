@@ -12,6 +12,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.table.KeyFormat;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -260,7 +261,8 @@ final class TableLink {
     static @Nullable Object[] valuesOf(
             TableDefinition table, List<Integer> columns, @Nullable Object[] row) {
         @Nullable Object[] values = new Object[columns.size()];
-        for (int i = 0; i < values.length; i++) values[i] = row[table.position(columns.get(i))];
+        for (int i = 0; i < values.length; i++)
+            values[i] = LargeValue.load(row[table.position(columns.get(i))]);
         return values;
     }
 

@@ -23,6 +23,7 @@ final class TableLoad {
     private final RowRules rules;
     private final WriteContext context;
     private final BiFunction<IndexDefinition, String, SqlException> duplicateError;
+    private final BulkLoad target;
     private final int rowStorageId;
     private int rowBytes;
 
@@ -40,21 +41,19 @@ final class TableLoad {
         this.table = table;
         this.rules = rules;
         this.context = context;
+        this.target = target;
         this.duplicateError = duplicateError;
         rowStorageId = table.definition().storage().id();
         if (storageIds.contains(rowStorageId))
-            add(rowStorageId, table.definition().primaryKey().orElse(null), target);
+            add(rowStorageId, table.definition().primaryKey().orElse(null));
         for (BoundIndex bound : table.indexes()) {
             IndexDefinition index = bound.definition();
             if (storageIds.contains(index.storageId()))
-                add(
-                        index.storageId(),
-                        index.isUnique() && !index.isHidden() ? index : null,
-                        target);
+                add(index.storageId(), index.isUnique() && !index.isHidden() ? index : null);
         }
     }
 
-    private void add(int storageId, @Nullable IndexDefinition unique, BulkLoad target) {
+    private void add(int storageId, @Nullable IndexDefinition unique) {
         loads.put(
                 storageId,
                 new SortedLoad(
@@ -80,9 +79,13 @@ final class TableLoad {
                                 Math.min(
                                         MAX_GUESSED_BYTES,
                                         rows.size() * (rowBytes + rowBytes / 16 + 1L)));
+        RowEncoder encoder = rules.encoder();
         int[] bounds = new int[rows.size() + 1];
         for (int i = 0; i < rows.size(); i++) {
-            rules.encode(rows.get(i).values(), out);
+            if (!encoder.appendIfSmall(rows.get(i).values(), out))
+                return rows.stream()
+                        .map(row -> new KvPage.Entry(row.key(), encoder.encode(row, target)))
+                        .toList();
             bounds[i + 1] = out.size();
         }
         rowBytes = out.size() / Math.max(1, rows.size());
@@ -114,7 +117,7 @@ final class TableLoad {
         Bytes key = index.isPrimary() ? duplicate.key() : table.stored().rowKey(duplicate.value());
         Bytes value = index.isPrimary() ? duplicate.value() : storedRow(key);
         throw duplicateError.apply(
-                index, rules.describeKey(index, table.stored().decode(key, value)));
+                index, rules.describeKey(index, table.stored().decode(key, value, context)));
     }
 
     /// A row that this load has written is newer than the statement's snapshot.

@@ -2,10 +2,10 @@ package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.StoredTable;
-import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.RowStore;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -28,15 +28,15 @@ public sealed class TableWriter permits TreeWriter {
     private final RowRules rules;
     private final WriteBuffer buffer;
     private final ForeignKeyChecks foreignKeys;
-    private final SessionStatistics statistics;
+    private final WriteContext context;
 
     TableWriter(
             WritableTable table,
             RowRules rules,
             WriteBuffer buffer,
             ForeignKeyChecks foreignKeys,
-            SessionStatistics statistics) {
-        this.statistics = statistics;
+            WriteContext context) {
+        this.context = context;
         this.table = table;
         this.stored = table.stored();
         this.rules = rules;
@@ -71,8 +71,8 @@ public sealed class TableWriter permits TreeWriter {
 
     /// Inserts a row that has passed [RowRules#validate], into a table without foreign keys.
     public void insertValidated(@Nullable Object[] row) {
-        addValidated(rules.keyed(row), null);
-        statistics.rowsChanged(table.definition(), 1, 1);
+        addValidated(rules.keyed(row), null, List.of());
+        context.statistics().rowsChanged(table.definition(), 1, 1);
     }
 
     /// Applies changes in order, with at most one round trip. New rows must be complete.
@@ -100,6 +100,10 @@ public sealed class TableWriter permits TreeWriter {
             keyed.add(new KeyedChange(keyed(change.before()), keyed(change.after())));
             addKeysToLock(keyed.getLast(), uniqueKeys);
         }
+        boolean hasChunks = context.transaction().hasMetChunks(table.definition());
+        if (hasChunks)
+            for (KeyedChange change : keyed)
+                if (change.before() != null) uniqueKeys.add(change.before().key());
         buffer.lockForRemoval(vacatedKeys(keyed));
         buffer.lock(uniqueKeys);
         buffer.announceRemoval(freedKeys(keyed));
@@ -108,14 +112,33 @@ public sealed class TableWriter permits TreeWriter {
             if (change.before() != null)
                 buffer.requireUnchanged(
                         change.before().key(), change.after() == null ? "deleted" : "updated");
+            List<ChunkedValue> earlier = hasChunks ? chunkedValues(change.before()) : List.of();
             if (change.before() != null) remove(change.before(), change.after());
-            if (change.after() != null) add(change.after(), change.before());
+            if (change.after() != null)
+                add(change.after(), change.before(), change.keepsKey() ? earlier : List.of());
+            if (!earlier.isEmpty()) discard(earlier, chunkedValues(change.after()));
             addedRows += change.before() == null ? 1 : change.after() == null ? -1 : 0;
         }
         for (RowChange change : changes)
             if (change.before() != null && change.movedAs() != null)
                 buffer.recordMove(stored.keyOf(change.before()));
-        statistics.rowsChanged(table.definition(), changes.size(), addedRows);
+        context.statistics().rowsChanged(table.definition(), changes.size(), addedRows);
+    }
+
+    /// Those under the row's key now. Only the stored row still has those of dropped columns.
+    private List<ChunkedValue> chunkedValues(@Nullable KeyedRow row) {
+        return row == null
+                ? List.of()
+                : ChunkedValue.allIn(keyspace(), row.key(), buffer.current(row.key()));
+    }
+
+    private void discard(List<ChunkedValue> earlier, List<ChunkedValue> kept) {
+        for (ChunkedValue value : earlier)
+            if (!kept.contains(value)) context.transaction().chunks().discard(keyspace(), value);
+    }
+
+    private String keyspace() {
+        return table.definition().storage().keyspace().name();
     }
 
     /// The unique keys that an INSERT could take afterwards.
@@ -185,7 +208,7 @@ public sealed class TableWriter permits TreeWriter {
                 throw new KvException(
                         KvException.Kind.SERIALIZATION,
                         "could not serialize access due to concurrent delete");
-            return stored.decode(rowKey, value);
+            return stored.decode(rowKey, value, context);
         }
         return null;
     }
@@ -224,7 +247,7 @@ public sealed class TableWriter permits TreeWriter {
 
     /// The locked row with this key.
     @Nullable Object[] current(Bytes key) {
-        return stored.decode(key, Objects.requireNonNull(buffer.current(key)));
+        return stored.decode(key, Objects.requireNonNull(buffer.current(key)), context);
     }
 
     void lockAll(List<Bytes> keys) {
@@ -271,15 +294,16 @@ public sealed class TableWriter permits TreeWriter {
             if (isOwn(entry)) buffer.write(entry.key(), null);
     }
 
-    private void add(KeyedRow row, @Nullable KeyedRow predecessor) {
+    private void add(KeyedRow row, @Nullable KeyedRow predecessor, List<ChunkedValue> earlier) {
         rules.validate(row.values());
-        addValidated(row, predecessor);
+        addValidated(row, predecessor, earlier);
     }
 
-    private void addValidated(KeyedRow row, @Nullable KeyedRow predecessor) {
+    private void addValidated(
+            KeyedRow row, @Nullable KeyedRow predecessor, List<ChunkedValue> earlier) {
         if (!stored.hasRowId() && buffer.current(row.key()) != null)
             throw duplicate(table.definition().primaryKey().orElseThrow(), row, predecessor);
-        buffer.write(row.key(), rules.encode(row.values()));
+        buffer.write(row.key(), rules.encoder().encode(row, earlier));
         for (BoundIndex.Entry entry : row.entriesNotIn(predecessor)) {
             if (entry.needsCheck() && isTaken(entry.index().definition(), entry.key(), row))
                 throw duplicate(entry.index().definition(), row, predecessor);

@@ -44,7 +44,7 @@ final class TreeWriter extends TableWriter {
             WriteBuffer unused,
             ForeignKeyChecks foreignKeys,
             WriteContext context) {
-        super(root, new RowRules(root, context), unused, foreignKeys, context.statistics());
+        super(root, new RowRules(root, context), unused, foreignKeys, context);
         this.root = root;
         this.context = context;
         tree = root.stored().tree();

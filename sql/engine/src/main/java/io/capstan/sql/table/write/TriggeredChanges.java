@@ -8,6 +8,7 @@ import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.WriteOperation;
+import io.capstan.sql.type.Values;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -108,8 +109,16 @@ final class TriggeredChanges {
     /// cancelled it.
     List<@Nullable RowChange> apply(List<RowChange> changes) {
         List<@Nullable RowChange> done = new ArrayList<>(changes.size());
-        inSeries(() ->
-                changes.forEach(change -> done.add(add(change, this::admit) ? change : null)));
+        inSeries(() -> {
+            long bytes = 0;
+            for (RowChange change : changes) {
+                done.add(add(change, this::admit) ? change : null);
+                // A trigger can make each row of the batch large.
+                for (Object value : change.result()) bytes += Values.sizeBytes(value);
+                if (bytes > 2 * RowBatches.MAX_HEAP_BYTES && changes.size() > 1)
+                    context.memory().chargePeak(bytes);
+            }
+        });
         return done;
     }
 

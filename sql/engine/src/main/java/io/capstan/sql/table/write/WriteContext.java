@@ -23,6 +23,9 @@ public interface WriteContext extends TableContext {
     /// The number of writes from which on a statement stages them; 0 for never.
     int stagingRows();
 
+    /// The size beyond which a row stores its large values in chunks.
+    int chunkThresholdBytes();
+
     CommandProgress progress();
 
     SessionStatistics statistics();

@@ -7,7 +7,7 @@ import java.math.BigDecimal;
 public sealed interface Json
         permits Json.Null, Json.Bool, Json.Numeric, Json.Text, JsonArray, JsonObject {
     int MAX_DEPTH = 200;
-    long MAX_HEAP_BYTES = 64 << 20;
+    long MAX_HEAP_BYTES = 256 << 20;
 
     /// The estimated heap of a value or a key without its characters.
     int NODE_BYTES = 48;

@@ -1,0 +1,106 @@
+package io.capstan.sqlstore.change;
+
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Table;
+import io.capstan.client.net.Transaction;
+import io.capstan.client.transaction.TransactionOptions;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Refusal;
+import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.layout.ChunkedValue;
+import io.capstan.sql.layout.PartitionedKeys;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
+import io.capstan.sql.type.ValueEncoding;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the large values of a feed's changes, each as of a time at which its row had it.
+final class ChangedValues {
+    /// A value is held as bytes, as text, in its line of JSON, and in what is sent.
+    private static final int COPIES = 4;
+
+    /// A part of a batch ends with the change that reaches either limit.
+    private static final long MAX_HEAP_BYTES = 16 << 20;
+
+    private static final int MAX_VALUES = 4;
+
+    private record Wanted(ChunkedValue value, HybridTime time) {}
+
+    private final String keyspace;
+    private final Map<Bytes, Wanted> wanted = new LinkedHashMap<>();
+    private final Map<Bytes, Bytes> contents = new LinkedHashMap<>();
+    private long textBytes;
+
+    ChangedValues(String keyspace) {
+        this.keyspace = keyspace;
+    }
+
+    void add(ChunkedValue value, SqlType type, HybridTime time) {
+        wanted.putIfAbsent(value.name(), new Wanted(value, time));
+        textBytes += (type.kind() == TypeKind.BYTEA ? 2L : 1L) * value.length();
+    }
+
+    /// What delivering them needs.
+    long heapBytes() {
+        return COPIES * textBytes;
+    }
+
+    boolean isFull() {
+        return wanted.size() >= MAX_VALUES || heapBytes() >= MAX_HEAP_BYTES;
+    }
+
+    /// Returns why that is not possible at present. Throws if it never will be.
+    Optional<String> read(CapstanClient client) {
+        try {
+            Table table = client.table(keyspace);
+            wanted.forEach((name, each) -> contents.put(name, read(client, table, each)));
+            return Optional.empty();
+        } catch (MalformedDataException damage) {
+            throw SqlFeed.ended("its table is damaged or was replaced: " + damage.getMessage());
+        } catch (CapstanException failure) {
+            if (failure.is(ErrorCode.UNKNOWN_TABLE))
+                throw SqlFeed.ended("the large values of its last changes were dropped");
+            if (failure.refusal()
+                    .filter(refusal -> refusal.reason() == Refusal.Reason.VERSIONS_GONE)
+                    .isPresent())
+                throw CapstanException.refused(
+                        ErrorCode.FEED_BEHIND,
+                        "the large value of a change is no longer kept; start a new feed with a first scan");
+            if (failure.is(ErrorCode.PERMISSION_DENIED)) throw failure;
+            return Optional.of("a large value cannot be read: " + failure.getMessage());
+        }
+    }
+
+    private Bytes read(CapstanClient client, Table table, Wanted each) {
+        try (Transaction past = client.begin(TransactionOptions.READ_ONLY)) {
+            past.readAt(each.time());
+            return each.value()
+                    .read(keys -> {
+                        List<Bytes> stored =
+                                keys.stream()
+                                        .map(key -> PartitionedKeys.stored(keyspace, key))
+                                        .toList();
+                        Map<Bytes, Row> rows = past.getAll(table, stored);
+                        List<@Nullable Bytes> chunks = new ArrayList<>();
+                        for (Bytes key : stored)
+                            chunks.add(rows.containsKey(key) ? rows.get(key).value() : null);
+                        return chunks;
+                    });
+        }
+    }
+
+    Object get(ChunkedValue value, SqlType type) {
+        return ValueEncoding.decode(
+                type, Objects.requireNonNull(contents.get(value.name())), 0, value.length());
+    }
+}
