@@ -125,7 +125,7 @@ final class ExtendedQueries {
                             + types.size());
         @Nullable Object[] parameters = new Object[count];
         for (int i = 0; i < count; i++) {
-            Bytes value = body.value();
+            Bytes value = body.value(types.get(i), formats.isBinary(i));
             if (types.get(i).userType() != null) {
                 parameters[i] = new UnreadValue(value, formats.isBinary(i));
                 continue;
@@ -152,7 +152,9 @@ final class ExtendedQueries {
             Object result = Objects.requireNonNull(portal.next())[0];
             SqlType type = statement.columns().orElseThrow().getFirst().type();
             Bytes encoded =
-                    result == null ? null : format.encode(0, type, result, session.typeContext());
+                    result == null
+                            ? null
+                            : format.encode(0, type, result, session.typeContext(), out.encoding());
             session.sync();
             out.functionCallResponse(encoded);
         } finally {

@@ -50,10 +50,13 @@ record FormatCodes(List<Boolean> binary) {
         return !binary.isEmpty() && binary.get(binary.size() == 1 ? 0 : index);
     }
 
-    Bytes encode(int index, SqlType type, Object value, TypeContext context) {
-        return isBinary(index)
-                ? BinaryFormat.encode(type, value, context)
-                : TextFormat.encode(type, value, context);
+    Bytes encode(
+            int index, SqlType type, Object value, TypeContext context, ClientEncoding encoding) {
+        Bytes utf8 =
+                isBinary(index)
+                        ? BinaryFormat.encode(type, value, context)
+                        : TextFormat.encode(type, value, context);
+        return encoding.fromUtf8(utf8, type, isBinary(index));
     }
 
     Object decode(int index, SqlType type, Bytes value, TypeContext context) {

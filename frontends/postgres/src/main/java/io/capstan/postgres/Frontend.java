@@ -23,6 +23,7 @@ final class Frontend implements SqlClient {
     private final Map<String, String> reportedParameters = new LinkedHashMap<>();
     private final Map<String, String> changedParameters = new LinkedHashMap<>();
     private boolean copyingIn;
+    private ClientEncoding encoding = ClientEncoding.UTF8;
 
     Frontend(
             ClientConnection connection,
@@ -44,6 +45,10 @@ final class Frontend implements SqlClient {
     @Override
     public void parameterChanged(String name, String value) {
         changedParameters.put(name, value);
+        if (!name.equals("client_encoding")) return;
+        encoding = ClientEncoding.named(value);
+        in.use(encoding);
+        out.use(encoding);
     }
 
     /// Sends the settings that now differ from what the client knows.
@@ -82,7 +87,7 @@ final class Frontend implements SqlClient {
     public @Nullable Bytes readCopyData() {
         while (copyingIn) {
             Bytes piece = in.awaitBodyPiece();
-            if (!piece.isEmpty()) return piece;
+            if (!piece.isEmpty()) return encoding.toUtf8(piece);
             copyingIn = awaitCopyData();
         }
         return null;

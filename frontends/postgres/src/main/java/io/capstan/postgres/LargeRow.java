@@ -30,7 +30,8 @@ final class LargeRow {
             @Nullable Object[] row,
             List<ResultColumn> columns,
             FormatCodes formats,
-            TypeContext context) {
+            TypeContext context,
+            ClientEncoding encoding) {
         add(int32(columns.size()).slice(Short.BYTES, Integer.BYTES));
         for (int i = 0; i < columns.size(); i++) {
             Object value = row[i];
@@ -41,12 +42,12 @@ final class LargeRow {
             long start = bytes;
             if (value instanceof String text
                     && text.length() > PIECE_LENGTH
-                    && (type.isText() || type.is(SqlType.JSON))) addText(text);
+                    && (type.isText() || type.is(SqlType.JSON))) addText(text, encoding);
             else if (value instanceof Bytes raw
                     && type.is(SqlType.BYTEA)
                     && !formats.isBinary(i)
                     && !context.style().escapesBytes()) addHex(raw);
-            else add(formats.encode(i, type, value, context));
+            else add(formats.encode(i, type, value, context, encoding));
             MessageWriter.checkRowBytes(bytes);
             Bytes length = int32((int) (bytes - start));
             parts.set(header, () -> length);
@@ -62,7 +63,7 @@ final class LargeRow {
         bytes += length;
     }
 
-    private void addText(String text) {
+    private void addText(String text, ClientEncoding encoding) {
         for (int next = 0; next < text.length(); ) {
             int from = next;
             int end = Math.min(text.length(), from + PIECE_LENGTH);
@@ -70,7 +71,8 @@ final class LargeRow {
                     end < text.length() && Character.isLowSurrogate(text.charAt(end))
                             ? end + 1
                             : end;
-            Supplier<Bytes> piece = () -> Bytes.utf8(text.substring(from, until));
+            Supplier<Bytes> piece =
+                    () -> encoding.fromUtf8(Bytes.utf8(text.substring(from, until)));
             add(piece.get().length(), piece);
             next = until;
         }

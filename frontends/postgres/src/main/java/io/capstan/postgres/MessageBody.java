@@ -3,16 +3,19 @@ package io.capstan.postgres;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the fields of one message in order. A field that does not fit is the error 08P01.
 final class MessageBody {
     private final Bytes bytes;
+    private final ClientEncoding encoding;
     private int position;
 
-    MessageBody(Bytes bytes) {
+    MessageBody(Bytes bytes, ClientEncoding encoding) {
         this.bytes = bytes;
+        this.encoding = encoding;
     }
 
     static SqlException violation(String message) {
@@ -43,13 +46,19 @@ final class MessageBody {
         return bytes.slice(start, position);
     }
 
+    /// The same, with its text in UTF-8.
+    @Nullable Bytes value(SqlType type, boolean binary) {
+        Bytes value = value();
+        return value != null && encoding.converts(type, binary) ? encoding.toUtf8(value) : value;
+    }
+
     /// A string that ends with a zero byte.
     String text() {
         int start = position;
         while (position < bytes.length() && bytes.at(position) != 0) position++;
         if (position == bytes.length()) throw violation("invalid string in message");
         int end = position++;
-        return start == end ? "" : Utf8.decode(bytes.slice(start, end));
+        return start == end ? "" : Utf8.decode(encoding.toUtf8(bytes.slice(start, end)));
     }
 
     Bytes rest() {

@@ -1,7 +1,5 @@
 package io.capstan.postgres;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.serving.session.ClientConnection;
@@ -25,9 +23,14 @@ final class MessageBuffer {
     private final ClientConnection connection;
     private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_BYTES);
     private int completeBytes;
+    private ClientEncoding encoding = ClientEncoding.UTF8;
 
     MessageBuffer(ClientConnection connection) {
         this.connection = connection;
+    }
+
+    void use(ClientEncoding other) {
+        encoding = other;
     }
 
     MessageBuffer begin(char type) {
@@ -59,7 +62,7 @@ final class MessageBuffer {
 
     /// Writes a string and the zero byte that ends it.
     MessageBuffer text(String value) {
-        byte[] encoded = value.replace('\0', '?').getBytes(UTF_8);
+        byte[] encoded = value.replace('\0', '?').getBytes(encoding.charset());
         withRoom(encoded.length).put(encoded);
         return u8(0);
     }

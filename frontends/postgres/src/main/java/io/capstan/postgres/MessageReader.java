@@ -28,6 +28,7 @@ final class MessageReader {
     private final ClientConnection connection;
     private Bytes input = Bytes.EMPTY;
     private int position;
+    private ClientEncoding encoding = ClientEncoding.UTF8;
     private @Nullable MessageType type;
     private int unreadBodyBytes;
     private @Nullable Bytes smallBody;
@@ -35,6 +36,10 @@ final class MessageReader {
 
     MessageReader(ClientConnection connection) {
         this.connection = connection;
+    }
+
+    void use(ClientEncoding other) {
+        encoding = other;
     }
 
     /// One of a connection's first messages, which have no type. Null until all of it is there.
@@ -57,7 +62,7 @@ final class MessageReader {
                     "invalid length of startup packet; this port speaks PostgreSQL's protocol");
         if (!has(typeBytes + length)) return null;
         position += typeBytes + Integer.BYTES;
-        return new MessageBody(take(length - Integer.BYTES));
+        return new MessageBody(take(length - Integer.BYTES), encoding);
     }
 
     /// The type of the current message. Null until its header is there.
@@ -102,7 +107,8 @@ final class MessageReader {
     /// Reads the collected body from its start. Throws if it was refused.
     MessageBody body() {
         return new MessageBody(
-                largeBody == null ? Objects.requireNonNull(smallBody) : largeBody.bytes());
+                largeBody == null ? Objects.requireNonNull(smallBody) : largeBody.bytes(),
+                encoding);
     }
 
     void finishMessage() {

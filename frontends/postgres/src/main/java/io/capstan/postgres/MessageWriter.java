@@ -22,9 +22,19 @@ final class MessageWriter {
 
     private final MessageBuffer out;
     private boolean isFlushDue;
+    private ClientEncoding encoding = ClientEncoding.UTF8;
 
     MessageWriter(ClientConnection connection) {
         out = new MessageBuffer(connection);
+    }
+
+    ClientEncoding encoding() {
+        return encoding;
+    }
+
+    void use(ClientEncoding other) {
+        encoding = other;
+        out.use(other);
     }
 
     void flush() {
@@ -135,7 +145,7 @@ final class MessageWriter {
             FormatCodes formats,
             TypeContext context) {
         if (LargeRow.isLarge(row)) {
-            new LargeRow(row, columns, formats, context).sendTo(out);
+            new LargeRow(row, columns, formats, context, encoding).sendTo(out);
             return;
         }
         out.begin('D').i16(columns.size());
@@ -146,7 +156,7 @@ final class MessageWriter {
                 out.i32(-1);
                 continue;
             }
-            Bytes encoded = formats.encode(i, columns.get(i).type(), value, context);
+            Bytes encoded = formats.encode(i, columns.get(i).type(), value, context, encoding);
             rowBytes += encoded.length();
             checkRowBytes(rowBytes);
             out.i32(encoded.length()).bytes(encoded);
@@ -181,13 +191,15 @@ final class MessageWriter {
     }
 
     private void copyResponse(char type, boolean binary, int columnCount) {
+        if (binary) encoding.requireUtf8("binary COPY");
         int format = binary ? 1 : 0;
         out.begin(type).u8(format).i16(columnCount);
         for (int i = 0; i < columnCount; i++) out.i16(format);
         out.end();
     }
 
-    void copyData(Bytes data) {
+    void copyData(Bytes utf8) {
+        Bytes data = encoding.fromUtf8(utf8);
         if (data.length() > LargeRow.PIECE_LENGTH) out.send('d', data.length(), Stream.of(data));
         else out.begin('d').bytes(data).end();
     }

@@ -22,6 +22,7 @@ import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.memory.TemporaryFiles;
 import io.capstan.sql.session.Engine;
 import io.capstan.sql.session.NodeRefresh;
+import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sqlstore.BatchReplay;
 import io.capstan.sqlstore.ClusterStore;
@@ -93,7 +94,15 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 CapstanClient.builder()
                         .requester(ClusterSessions::requester)
                         .buildFor(trusted, ClusterSessions::trace);
-        environment = new SystemEnvironment(memory, new FeedPages(client));
+        environment =
+                new SystemEnvironment(
+                        memory,
+                        new FeedPages(client),
+                        Map.of(
+                                Setting.MAX_CONNECTIONS,
+                                Integer.toString(limits.maxConnections()),
+                                Setting.SSL,
+                                security.isPresent() ? "on" : "off"));
         engine = new Engine(environment, environment);
         Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
         copies = VersionCopies.of(client);

@@ -69,7 +69,8 @@ public final class KeyspaceConversion {
 
     private static void execute(
             CapstanClient client, String database, String statement, Consumer<String> notices) {
-        var environment = new SystemEnvironment(SqlMemory.UNLIMITED, new FeedPages(client));
+        var environment =
+                new SystemEnvironment(SqlMemory.UNLIMITED, new FeedPages(client), Map.of());
         var store =
                 new ClusterStore(
                         client,

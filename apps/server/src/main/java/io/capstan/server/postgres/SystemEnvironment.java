@@ -4,10 +4,13 @@ import io.capstan.sql.api.SqlChanges;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.session.Environment;
+import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.transaction.SequenceBlocks;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +20,12 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
     private final SecureRandom random = new SecureRandom();
     private final SqlMemory memory;
     private final SqlChanges changes;
+    private final Map<Setting, String> nodeSettings;
+    private final NodeCounters counters = new NodeCounters();
     private volatile @Nullable SqlSagas sagas;
 
-    SystemEnvironment(SqlMemory memory, SqlChanges changes) {
+    SystemEnvironment(SqlMemory memory, SqlChanges changes, Map<Setting, String> nodeSettings) {
+        this.nodeSettings = nodeSettings;
         this.memory = memory;
         this.changes = changes;
     }
@@ -65,5 +71,15 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    @Override
+    public DatabaseCounters counters(String database) {
+        return counters.of(database);
+    }
+
+    @Override
+    public Map<Setting, String> nodeSettings() {
+        return nodeSettings;
     }
 }

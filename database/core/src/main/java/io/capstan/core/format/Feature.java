@@ -160,6 +160,9 @@ public enum Feature {
     COMMIT_SHORTCUTS(14),
     /// The report that says how busy a node is, and which of its shards commit together.
     WORK_REPORTS(14),
+    /// The SQL types `xml`, `pg_lsn`, `regoper` and `regoperator`, and the extensions `hstore` and
+    /// `ltree`. An older node could not read a catalog with them.
+    LATER_TYPES(14),
     /// The commit that deletes a range of rows, and its record in a shard.
     CLEARED_RANGES(14),
     /// The row by which schema changes of SQL's tables run side by side. An older node would not

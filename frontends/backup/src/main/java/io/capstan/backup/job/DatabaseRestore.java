@@ -61,6 +61,12 @@ final class DatabaseRestore {
             throw new BackupException(
                     "%s has tables that merge by column, which needs cluster version %d; nothing was changed. Finish the upgrade first",
                     name, Feature.SQL_CELLS.since());
+        if (complete.catalog().entries().stream()
+                        .anyMatch(entry -> NewFormats.hasLaterTypes(entry, complete.catalog()))
+                && Snapshot.clusterVersion(client) < Feature.LATER_TYPES.since())
+            throw new BackupException(
+                    "%s has types that need cluster version %d; nothing was changed. Finish the upgrade first",
+                    name, Feature.LATER_TYPES.since());
         present = exists ? live().read() : new StoredCatalog(name, Collections.emptyMap());
         var partial = new PartialCatalog(complete.catalog(), savedTables);
         partial.lostTables().forEach(this::requireGone);

@@ -32,6 +32,7 @@ import io.capstan.sql.function.text.FormatFunctions;
 import io.capstan.sql.function.text.SearchFunctions;
 import io.capstan.sql.function.text.TextFunctions;
 import io.capstan.sql.function.text.UnicodeFunctions;
+import io.capstan.sql.function.text.XmlFunctions;
 import io.capstan.sql.search.function.TextSearchFunctions;
 
 /// All functions and operators that need neither the catalog nor the session's state.
@@ -54,6 +55,7 @@ public final class BuiltIns {
         ByteaFunctions.register(registry);
         BitFunctions.register(registry);
         UnicodeFunctions.register(registry);
+        XmlFunctions.register(registry);
         NetworkFunctions.register(registry);
 
         MoneyFunctions.register(registry);

@@ -31,6 +31,7 @@ final class Comparisons {
                     "interval",
                     "timetz",
                     "money",
+                    "pg_lsn",
                     "bit",
                     "varbit",
                     "inet",
@@ -56,18 +57,23 @@ final class Comparisons {
     private Comparisons() {}
 
     static void register(FunctionRegistry registry) {
-        register(registry, "=", EQUAL);
-        register(registry, "<>", LESS | GREATER);
-        register(registry, "<", LESS);
-        register(registry, "<=", LESS | EQUAL);
-        register(registry, ">", GREATER);
-        register(registry, ">=", GREATER | EQUAL);
+        register(registry, FAMILIES);
         registry.forTypes("xid", "int4").scalar("=(xid, T) bool", a -> a.int8(0) == a.int8(1));
         registry.forTypes("xid", "int4").scalar("<>(xid, T) bool", a -> a.int8(0) != a.int8(1));
     }
 
-    private static void register(FunctionRegistry registry, String symbol, int accepted) {
-        for (String family : FAMILIES) {
+    static void register(FunctionRegistry registry, List<String> families) {
+        register(registry, families, "=", EQUAL);
+        register(registry, families, "<>", LESS | GREATER);
+        register(registry, families, "<", LESS);
+        register(registry, families, "<=", LESS | EQUAL);
+        register(registry, families, ">", GREATER);
+        register(registry, families, ">=", GREATER | EQUAL);
+    }
+
+    private static void register(
+            FunctionRegistry registry, List<String> families, String symbol, int accepted) {
+        for (String family : families) {
             String[] types = family.split(" ", -1);
             FunctionBody.Scalar body = body(types[0], accepted);
             for (String left : types) {

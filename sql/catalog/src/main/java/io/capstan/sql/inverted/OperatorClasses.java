@@ -84,6 +84,16 @@ public final class OperatorClasses {
         add(all, new OperatorClass(IndexMethod.HASH, "citext_ops", true), "citext", "citext");
         addOptional(all, IndexMethod.BTREE, "citext", "citext_pattern_ops citext");
         addScalars(all);
+        for (IndexMethod method :
+                List.of(IndexMethod.BTREE, IndexMethod.HASH, IndexMethod.GIN, IndexMethod.GIST))
+            add(
+                    all,
+                    new OperatorClass(method, method.sqlName() + "_hstore_ops", true),
+                    "hstore",
+                    "hstore");
+        add(all, new OperatorClass(IndexMethod.BTREE, "ltree_ops", true), "ltree", "ltree");
+        add(all, new OperatorClass(IndexMethod.GIST, "gist_ltree_ops", true), "ltree", "ltree");
+        add(all, new OperatorClass(IndexMethod.GIST, "gist__ltree_ops", true), "_ltree", "ltree");
         return List.copyOf(all);
     }
 
@@ -153,7 +163,10 @@ public final class OperatorClasses {
         SqlType type = declared.base();
         if (type.kind() == TypeKind.CITEXT && !type.isArray())
             return List.of("citext", "text", "bpchar");
-        if (type.isArray()) return List.of("anyarray");
+        if (type.isArray())
+            return type.kind() == TypeKind.LTREE
+                    ? List.of("anyarray", "_ltree")
+                    : List.of("anyarray");
         if (type.is(SqlType.TEXT) || type.is(SqlType.VARCHAR)) return List.of("text", "bpchar");
         return List.of(
                 switch (type.category()) {
@@ -168,6 +181,8 @@ public final class OperatorClasses {
     public static Tokenizer tokenizer(OperatorClass operatorClass) {
         return switch (operatorClass.method().sqlName() + " " + operatorClass.name()) {
             case "gin tsvector_ops", "gist tsvector_ops" -> new LexemeTokens();
+            case "gin gin_hstore_ops", "gist gist_hstore_ops" -> new PairTokens();
+            case "gist gist_ltree_ops", "gist gist__ltree_ops" -> new LabelTokens();
             case "gin array_ops" -> new ElementTokens();
             case "gin jsonb_ops" -> new JsonTokens(true);
             case "gin jsonb_path_ops" -> new JsonTokens(false);

@@ -13,7 +13,7 @@ import java.util.Set;
 /// A value without tokens has one entry that says so. NULL has none.
 public record TokenKeys(int storageId, int part) {
     /// The rest of a longer token is replaced by a hash, so a token of any length fits a key.
-    private static final int MAX_TOKEN_BYTES = 128;
+    static final int MAX_TOKEN_BYTES = 128;
 
     private static final int NO_TOKEN = 0;
     private static final int TOKEN = 1;

@@ -23,7 +23,7 @@ public interface Namespace {
     }
 
     /// The user's type that hides the built-in one, because its schema precedes `pg_catalog` in the
-    /// search path.
+    /// search path, or because earlier releases left the name to users.
     default Optional<SqlType> typeBeforeBuiltIns(String name) {
         return Optional.empty();
     }

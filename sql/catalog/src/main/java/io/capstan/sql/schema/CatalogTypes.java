@@ -184,7 +184,7 @@ public final class CatalogTypes {
         return switch (definition) {
             case EnumDefinition labels ->
                     SqlType.of(TypeKind.ENUM, new EnumType(identity, labels.labels()));
-            case ExtensionType _ -> SqlType.of(TypeKind.CITEXT, new UserType.Opaque(identity));
+            case ExtensionType type -> SqlType.of(type.typeKind(), new UserType.Opaque(identity));
             case DomainDefinition domain -> SqlType.of(new DomainType(identity, domain.base()));
             case CompositeDefinition composite -> composite(identity, 0, composite.attributes());
         };

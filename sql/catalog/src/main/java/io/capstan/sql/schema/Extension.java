@@ -1,5 +1,6 @@
 package io.capstan.sql.schema;
 
+import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -9,6 +10,8 @@ public enum Extension {
     BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN", ""),
     BTREE_GIST("btree_gist", "1.7", "support for indexing common datatypes in GiST", ""),
     CITEXT("citext", "1.6", "data type for case-insensitive character strings", "citext"),
+    HSTORE("hstore", "1.8", "data type for storing sets of (key, value) pairs", ""),
+    LTREE("ltree", "1.2", "data type for hierarchical tree-like structures", ""),
     PG_STAT_STATEMENTS(
             "pg_stat_statements",
             "1.10",
@@ -58,6 +61,23 @@ public enum Extension {
         return sqlName;
     }
 
+    public List<TypeKind> types() {
+        return switch (this) {
+            case CITEXT -> List.of(TypeKind.CITEXT);
+            case HSTORE -> List.of(TypeKind.HSTORE);
+            case LTREE -> List.of(TypeKind.LTREE, TypeKind.LQUERY, TypeKind.LTXTQUERY);
+            case BTREE_GIN,
+                    BTREE_GIST,
+                    PG_STAT_STATEMENTS,
+                    PG_TRGM,
+                    PGCRYPTO,
+                    PLPGSQL,
+                    UNACCENT,
+                    UUID_OSSP ->
+                    List.of();
+        };
+    }
+
     public String version() {
         return version;
     }
@@ -66,7 +86,8 @@ public enum Extension {
         return comment;
     }
 
-    /// Whether PostgreSQL has a type, function or view of this name only with the extension.
+    /// Whether a type, function or view of this name is always there, but in PostgreSQL only with
+    /// the extension.
     public boolean offers(String member) {
         return List.of(members.split(" ", -1)).contains(member);
     }

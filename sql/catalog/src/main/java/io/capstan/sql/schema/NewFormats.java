@@ -1,11 +1,13 @@
 package io.capstan.sql.schema;
 
 import io.capstan.sql.parser.StoredNames;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Tells which catalog entries need cluster version 12, because an older node could not read them.
@@ -19,6 +21,10 @@ public final class NewFormats {
 
     private static final List<String> EARLIER_COLLATIONS =
             List.of("default", "C", "POSIX", "ucs_basic");
+
+    private static final Pattern LATER_SYNTAX =
+            Pattern.compile(
+                    "::(xml|pg_lsn|regoper|regoperator)\\b(?!\\.)|XMLPARSE\\(|(?<![.\\w])xml_is_well_formed\\w*\\(");
 
     private NewFormats() {}
 
@@ -40,6 +46,24 @@ public final class NewFormats {
                 || catalog.views().stream()
                         .anyMatch(view ->
                                 !ObjectProperty.STORAGE_OPTIONS.of(catalog, view.oid()).isEmpty());
+    }
+
+    /// Whether the entry has a type that came with cluster version 14.
+    public static boolean hasLaterTypes(CatalogEntry entry, SqlCatalog catalog) {
+        if (entry instanceof ExtensionType type) return type.tag() != ExtensionType.CITEXT_TAG;
+        List<SqlType> types = new ArrayList<>();
+        CatalogTypes.columnsOf(entry).forEach(column -> types.add(column.type()));
+        if (entry instanceof DomainDefinition domain) types.add(domain.base());
+        if (entry instanceof SchemaObject object) {
+            var _ =
+                    object.mapTypes(type -> {
+                        types.add(type);
+                        return type;
+                    });
+        }
+        return types.stream().anyMatch(type -> type.kind().isLaterBuiltIn())
+                || StoredText.in(entry, catalog).stream()
+                        .anyMatch(text -> LATER_SYNTAX.matcher(text.sql()).find());
     }
 
     public static boolean needsTraits(TableDefinition table) {

@@ -11,7 +11,7 @@ final class SchemaObjectCodec {
         return switch (tag) {
             // 20 to 34: types and collations
             case CollationDefinition.TAG -> CollationDefinition.read(oid, in);
-            case ExtensionType.TAG -> ExtensionType.read(oid, in);
+            case ExtensionType.CITEXT_TAG, ExtensionType.TAG -> ExtensionType.read(tag, oid, in);
             case TableType.TAG -> TableType.read(oid, in);
             case EnumDefinition.TAG -> EnumDefinition.read(oid, in);
             case DomainDefinition.TAG -> DomainDefinition.read(oid, in);

@@ -93,7 +93,11 @@ final class DefinitionItems {
         QualifiedName name = named(item).name();
         List<SqlType> types = arguments.stream().map(DeclaredType::example).toList();
         List<FunctionDefinition> builtIn =
-                name.schema() == null || name.schema().equals(CatalogNamespace.SYSTEM_SCHEMA)
+                name.schema() == null
+                                || name.schema().equals(CatalogNamespace.SYSTEM_SCHEMA)
+                                || !names.functions()
+                                        .extensionsOffering(name.schema(), name.name())
+                                        .isEmpty()
                         ? names.functions().overloads(name.name())
                         : List.of();
         String call =

@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.format.Feature;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -11,8 +12,9 @@ import io.capstan.sql.syntax.ObjectDdl;
 import io.capstan.sql.syntax.ObjectName;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SchemaObjectKind;
+import io.capstan.sql.type.TypeKind;
 
-/// CREATE EXTENSION. It installs nothing, but records the [Extension] for dumps and tools.
+/// CREATE EXTENSION. It records the [Extension] and its types; their code is built in.
 record Extensions(SchemaEdit edit) {
     void create(ObjectDdl.CreateExtension create) {
         Extension extension =
@@ -46,16 +48,23 @@ record Extensions(SchemaEdit edit) {
         int schemaOid =
                 edit.schemaFor(
                         new QualifiedName(null, schema, create.name(), SqlException.NO_POSITION));
+        if (extension.types().stream().anyMatch(TypeKind::hasHandler))
+            edit.database()
+                    .store()
+                    .require(Feature.LATER_TYPES, "extension \"" + create.name() + "\"");
         if (!edit.allowsNewFormats()) return;
         var installed =
                 new InstalledExtension(edit.newId(), schemaOid, create.name(), extension.version());
         edit.put(installed);
-        if (extension == Extension.CITEXT) {
-            if (edit.catalog().type(schemaOid, create.name()).isPresent())
-                throw TypeRules.duplicate(create.name());
-            edit.put(new ExtensionType(edit.newId(), edit.newId(), schemaOid, installed.oid()));
-        }
+        for (TypeKind kind : extension.types())
+            put(new ExtensionType(edit.newId(), edit.newId(), schemaOid, installed.oid(), kind));
         new Comments(edit).replace(installed.oid(), 0, extension.comment());
+    }
+
+    void put(ExtensionType type) {
+        if (edit.catalog().type(type.schemaOid(), type.name()).isPresent())
+            throw TypeRules.duplicate(type.name());
+        edit.put(type);
     }
 
     /// Whether it names an extension that exists without being recorded.

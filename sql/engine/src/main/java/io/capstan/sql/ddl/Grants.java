@@ -111,7 +111,11 @@ final class Grants {
                 Objects.requireNonNullElse(name.name().schema(), CatalogNamespace.SYSTEM_SCHEMA);
         boolean isRoutine = name.kind().naming() == SchemaObjectKind.Naming.WITH_ARGUMENTS;
         boolean isBuiltIn =
-                schema.equals(CatalogNamespace.SYSTEM_SCHEMA)
+                (schema.equals(CatalogNamespace.SYSTEM_SCHEMA)
+                                || (!names.functions()
+                                                .extensionsOffering(schema, name.name().name())
+                                                .isEmpty()
+                                        && names.routines(schema, name.name().name()).isEmpty()))
                         && (isRoutine
                                 ? !names.functions().overloads(name.name().name()).isEmpty()
                                         && names.routines(null, name.name().name()).isEmpty()

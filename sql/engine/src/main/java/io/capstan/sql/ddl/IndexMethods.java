@@ -104,7 +104,10 @@ record IndexMethods(SchemaEdit edit, IndexMethod method) {
     private OperatorClass defaultFor(SqlType type) {
         String input = OperatorClasses.inputsFor(type).getFirst();
         return OperatorClasses.ALL.stream()
-                .filter(entry -> entry.input().equals(input) && isInstalled(entry))
+                .filter(entry ->
+                        (entry.input().equals(input)
+                                        || (type.base().isArray() && entry.accepts(type)))
+                                && isInstalled(entry))
                 .map(OperatorClasses.Entry::operatorClass)
                 .filter(candidate -> candidate.method() == method && candidate.isDefault())
                 .findFirst()

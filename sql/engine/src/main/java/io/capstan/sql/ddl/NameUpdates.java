@@ -16,6 +16,7 @@ import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.TextMeaning;
@@ -208,6 +209,7 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                             .filter(this::hasOtherNames)
                             .flatMap(entry -> edit.catalog().entry(entry.oid()))
                             .map(entry -> fullName(entry, edit.catalog()))
+                            .or(() -> ofMovedExtension(use, name, isUsed))
                             .map(parts ->
                                     use == StoredNames.Use.OPERATOR
                                             ? StoredNames.operator(
@@ -216,6 +218,19 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                                                     .map(Identifiers::quote)
                                                     .collect(Collectors.joining(".")));
                 });
+    }
+
+    /// The new schema and the name of an extension's function or operator.
+    private Optional<List<String>> ofMovedExtension(
+            StoredNames.Use use, QualifiedName name, IntPredicate isUsed) {
+        if (use != StoredNames.Use.FUNCTION && use != StoredNames.Use.OPERATOR)
+            return Optional.empty();
+        return before.functions().extensionsOffering(name.schema(), name.name()).stream()
+                .filter(owner -> isUsed.test(owner.oid()))
+                .flatMap(owner -> edit.catalog().entry(owner.oid()).stream())
+                .map(extension ->
+                        List.of(fullName(extension, edit.catalog()).getFirst(), name.name()))
+                .findFirst();
     }
 
     private SqlException refusal(CatalogEntry user) {

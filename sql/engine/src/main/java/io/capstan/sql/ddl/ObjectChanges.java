@@ -73,7 +73,7 @@ record ObjectChanges(SchemaEdit edit) {
                     edit.put(renamed);
                     for (ExtensionType member : edit.catalog().objects(ExtensionType.class))
                         if (member.extensionOid() == old.oid())
-                            edit.put(member.inSchema(renamed.schemaOid()));
+                            new Extensions(edit).put(member.inSchema(renamed.schemaOid()));
                 });
     }
 

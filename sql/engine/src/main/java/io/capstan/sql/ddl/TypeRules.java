@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.format.Feature;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -7,6 +8,7 @@ import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CatalogTypes;
 import io.capstan.sql.schema.CompositeDefinition;
 import io.capstan.sql.schema.DomainDefinition;
+import io.capstan.sql.schema.NewFormats;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -34,6 +36,8 @@ final class TypeRules {
     /// Called before the entry is put.
     static void admit(SchemaEdit edit, CatalogEntry entry) {
         SqlCatalog catalog = edit.catalog();
+        if (NewFormats.hasLaterTypes(entry, catalog))
+            edit.database().store().require(Feature.LATER_TYPES, "a definition with this type");
         if (entry instanceof TypeDefinition type) {
             if (catalog.relation(type.schemaOid(), type.name())
                     .filter(found -> !(found instanceof SequenceDefinition))

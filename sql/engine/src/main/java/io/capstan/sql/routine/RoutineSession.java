@@ -2,8 +2,11 @@ package io.capstan.sql.routine;
 
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.relation.StatementContext;
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.type.SqlType;
@@ -46,6 +49,11 @@ public interface RoutineSession {
 
     /// Parses the text of a dynamic statement, if there is memory for its tree.
     List<Statement> parse(String text);
+
+    /// A prepared query, with the values that EXECUTE gives its parameters.
+    record PreparedQuery(Query query, List<Constant> arguments) {}
+
+    PreparedQuery preparedQuery(Command.Execute execute);
 
     /// Runs a statement inside the present one, and adds its first `maxRows` rows to `rows`.
     Outcome run(

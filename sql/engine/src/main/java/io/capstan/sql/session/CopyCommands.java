@@ -11,6 +11,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Option;
@@ -28,6 +29,7 @@ record CopyCommands(EngineSession session) {
         session.context().requireReadWrite("COPY FROM");
         session.context().allowStaging();
         session.context().transaction().protectTables();
+        requireOneEncoding(copy.options());
         var load = new CopyIn(copy, session.context());
         session.context().forbidRepetition();
         return StatementResult.of("COPY " + load.run(session.client()));
@@ -77,6 +79,7 @@ record CopyCommands(EngineSession session) {
                                 new SqlException(
                                         SqlState.FEATURE_NOT_SUPPORTED,
                                         "COPY query must have a RETURNING clause"));
+        requireOneEncoding(written);
         CopyOptions options = CopyIn.options(written, false, columns);
         return new Plan.Described(
                 Optional.empty(),
@@ -103,5 +106,14 @@ record CopyCommands(EngineSession session) {
         }
         writer.finish();
         return StatementResult.of("COPY " + count);
+    }
+
+    /// The protocol converts all data to and from the client's encoding.
+    private void requireOneEncoding(List<Option> options) {
+        String encoding = session.context().settings().get(Setting.CLIENT_ENCODING);
+        if (!encoding.matches("UTF8|SQL_ASCII")
+                && options.stream().anyMatch(option -> option.name().equals("encoding")))
+            throw SqlException.unsupported(
+                    "COPY with ENCODING while client_encoding is " + encoding);
     }
 }

@@ -106,6 +106,8 @@ final class DirectRun {
                 StatementResult.counting("SELECT", plan.openWithoutTransaction(parameters));
         result.bufferAll(ShortRun.MAX_RESULT_BYTES);
         context.state().cursors().setRunning(result);
+        // Only a transaction that has begun is counted.
+        var _ = context.state().startMicros();
         return result;
     }
 

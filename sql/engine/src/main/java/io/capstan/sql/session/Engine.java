@@ -14,6 +14,7 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.session.setting.TokenSetting;
 import io.capstan.sql.store.Keyspace;
@@ -22,6 +23,7 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.table.statistics.AutoAnalyzer;
+import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.statistics.StatisticsCache;
 import io.capstan.sql.table.transaction.CatalogCache;
@@ -31,7 +33,9 @@ import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.StorageCleaner;
 import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -73,7 +77,10 @@ public final class Engine {
         List<Keyspace> keyspaces = keyspacesWith(request.database(), store);
         var activity = new SessionActivity(request, environment::unixMicros);
         var roles = new SessionRoles(policy, storedRoles, request.user());
-        var settings = new Settings(request, client, activity, roles);
+        Map<Setting, String> ofNode = new EnumMap<>(Setting.class);
+        ofNode.putAll(environment.nodeSettings());
+        ofNode.put(Setting.PORT, Integer.toString(directory.server().port()));
+        var settings = new Settings(request, client, activity, roles, ofNode);
         var deadline = new StatementDeadline(environment, settings, client, activity);
         var database =
                 new Database(
@@ -89,7 +96,8 @@ public final class Engine {
                         request,
                         environment,
                         database,
-                        new SessionStatistics(database, statistics),
+                        new SessionStatistics(
+                                database, statistics, environment.counters(request.database())),
                         settings,
                         deadline,
                         roles,
@@ -102,6 +110,7 @@ public final class Engine {
         StoreErrors.run(() -> new RoleCommands(context).requireFreeConnection());
         activity.follow(context.state().tableLocks());
         directory.register(activity);
+        context.statistics().counters().add(DatabaseCounters.Counter.SESSIONS, 1);
         return new EngineSession(context, client, defaults);
     }
 

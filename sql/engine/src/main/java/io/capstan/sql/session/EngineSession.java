@@ -68,7 +68,11 @@ final class EngineSession implements SqlSession {
         List<ParsedStatement> parsed = new ArrayList<>();
         List<StatementText> texts = new ArrayList<>();
         for (Statement statement :
-                context.accounting().parse(text, context.settings()::notice, texts::add))
+                context.accounting()
+                        .parse(
+                                context.settings().withStandardStrings(text),
+                                context.settings()::notice,
+                                texts::add))
             parsed.add(new Parsed(this, statement, texts.get(parsed.size())));
         return parsed;
     }
@@ -82,7 +86,10 @@ final class EngineSession implements SqlSession {
             List<StatementText> texts = new ArrayList<>(1);
             List<Statement> statements =
                     context.accounting()
-                            .parse(text, _ -> context.deadline().requireThread(), texts::add);
+                            .parse(
+                                    context.settings().withStandardStrings(text),
+                                    _ -> context.deadline().requireThread(),
+                                    texts::add);
             if (statements.size() != 1 || !ShortStatements.isShort(statements.getFirst()))
                 return null;
             var parsed = new Parsed(this, statements.getFirst(), texts.getFirst());

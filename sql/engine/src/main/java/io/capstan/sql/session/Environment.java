@@ -4,7 +4,11 @@ import io.capstan.sql.api.SqlChanges;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.memory.SqlMemory;
+import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.transaction.StorageCleaner;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 
 /// Time and randomness for sessions. Many threads call it at once.
@@ -33,5 +37,14 @@ public interface Environment {
     /// The simulator lowers it, because its tables are small.
     default int minRowsToClear() {
         return StorageCleaner.MIN_ROWS_TO_CLEAR;
+    }
+
+    default DatabaseCounters counters(String database) {
+        return DatabaseCounters.NONE;
+    }
+
+    /// The settings that tell the node's own configuration.
+    default Map<Setting, String> nodeSettings() {
+        return Collections.emptyMap();
     }
 }

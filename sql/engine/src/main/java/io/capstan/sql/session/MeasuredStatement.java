@@ -12,6 +12,7 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
+import io.capstan.sql.table.statistics.DatabaseCounters;
 import java.math.BigDecimal;
 import java.util.List;
 
@@ -67,6 +68,10 @@ final class MeasuredStatement {
     }
 
     void count(long micros, long rows) {
+        DatabaseCounters counters = context.statistics().counters();
+        counters.add(DatabaseCounters.Counter.ACTIVE_MICROS, micros);
+        if (kind == StatementRun.Kind.SELECT)
+            counters.add(DatabaseCounters.Counter.SELECTED_ROWS, rows);
         context.directory()
                 .statements()
                 .completed(new StatementRun(key, kind, this::query, micros, rows));

@@ -56,7 +56,9 @@ final class MemoryAccounting {
     MemoryAccounting(SqlMemory node, TransactionState state) {
         cursors = state.cursors();
         notifications = state.notifications().pending();
-        memory = new SessionMemory(node, () -> heapBytes(state.started()));
+        memory =
+                new SessionMemory(
+                        CountedFiles.of(node, state.counters()), () -> heapBytes(state.started()));
     }
 
     private static long heapBytes(@Nullable SqlTransaction transaction) {

@@ -16,6 +16,7 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.routine.RoutineSession;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Query;
@@ -97,19 +98,8 @@ record NamedStatements(EngineSession session) {
 
     /// The statement with the prepared query, whose parameters become the context's variables.
     Ddl.CreateTableAs withQuery(Command.CreateTableAsExecute create) {
-        PreparedStatement found = session.preparedStatements().get(create.execute().name());
-        if (found == null) throw undefined(create.execute().name());
-        if (!(found instanceof PlannedStatement prepared
-                && prepared.statement() instanceof Query query))
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
-        List<SqlType> types = found.parameterTypes();
-        @Nullable Object[] values = arguments(create.execute(), types);
-        var constants =
-                new ParameterConstants(
-                        IntStream.range(0, values.length)
-                                .mapToObj(i -> new Constant(values[i], types.get(i)))
-                                .toList());
+        RoutineSession.PreparedQuery prepared = query(create.execute());
+        var constants = new ParameterConstants(prepared.arguments());
         session.context().useVariables(new VariableValues(constants, () -> new Object[0]));
         Ddl.CreateTableAs table = create.table();
         return new Ddl.CreateTableAs(
@@ -118,9 +108,25 @@ record NamedStatements(EngineSession session) {
                 table.persistence(),
                 table.columns(),
                 table.options(),
-                query,
+                prepared.query(),
                 table.withData(),
                 table.onCommit());
+    }
+
+    RoutineSession.PreparedQuery query(Command.Execute execute) {
+        PreparedStatement found = session.preparedStatements().get(execute.name());
+        if (found == null) throw undefined(execute.name());
+        if (!(found instanceof PlannedStatement prepared
+                && prepared.statement() instanceof Query query))
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
+        List<SqlType> types = found.parameterTypes();
+        @Nullable Object[] values = arguments(execute, types);
+        return new RoutineSession.PreparedQuery(
+                query,
+                IntStream.range(0, values.length)
+                        .mapToObj(i -> new Constant(values[i], types.get(i)))
+                        .toList());
     }
 
     private record ParameterConstants(List<Constant> values) implements Variables {

@@ -72,6 +72,9 @@ final class SessionFunctions {
                                         call.bool(0)
                                                 ? values(call).searchPath()
                                                 : searchPath(call))));
+        registry.scalar(
+                "pg_client_encoding() name",
+                call -> context(call).settings().get(Setting.CLIENT_ENCODING));
         registry.scalar("pg_backend_pid() int4", call -> (long) values(call).processId());
         registry.scalar(
                 "pg_trigger_depth() int4",

@@ -204,6 +204,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                     "language \"%s\" does not support inline code execution",
                     block.language());
         beforeCall();
+        context.settings().requireStandardStrings(block.body());
         RoutineDefinition definition = RoutineDefinition.ofBlock(block.body());
         if (frames.isEmpty()) held.forgetPlans();
         var program =
@@ -221,6 +222,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     private <T extends @Nullable Object> T run(int oid, Supplier<T> body) {
         beforeCall();
         RoutineDefinition routine = CompiledRoutines.definition(oid, names());
+        context.settings().requireStandardStrings(routine.body().text());
         RoutineOptions options = routine.options();
         if (options.isSecurityDefiner() || !options.settings().isEmpty()) {
             requireThread();
@@ -328,6 +330,8 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                 values.isEmpty()
                         ? context.settings().get(name)
                         : SettingCommands.value(new Command.Set(name, values, false));
+        if (name.equalsIgnoreCase(Setting.STANDARD_STRINGS.sqlName()))
+            Settings.requireStorable(name, value);
         String assignment = Settings.canonicalName(name) + "=" + value;
         return withSettings(List.of(assignment), () -> assignment);
     }
@@ -418,7 +422,9 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     @Override
     public List<Statement> parse(String text) {
-        return context.accounting().parseNested(text, context.settings()::notice);
+        return context.accounting()
+                .parseNested(
+                        context.settings().withStandardStrings(text), context.settings()::notice);
     }
 
     @Override
@@ -532,5 +538,10 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         do name = "<unnamed portal " + ++cursorNumber + ">";
         while (hasCursor(name));
         return name;
+    }
+
+    @Override
+    public PreparedQuery preparedQuery(Command.Execute execute) {
+        return new NamedStatements(session).query(execute);
     }
 }

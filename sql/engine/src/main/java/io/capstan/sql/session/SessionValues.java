@@ -19,6 +19,7 @@ import io.capstan.sql.function.SeededRandom;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.partition.PartitionKeys;
 import io.capstan.sql.partition.PartitionText;
+import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.CursorPositions;
@@ -42,6 +43,7 @@ import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectUses;
 import io.capstan.sql.table.PolicyNamespace;
+import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.table.transaction.LargeObjects;
 import io.capstan.sql.table.write.DomainConstraints;
@@ -343,7 +345,7 @@ final class SessionValues
 
     @Override
     public FunctionCatalog functionCatalog() {
-        return SessionFunctions.CATALOG;
+        return context.namesForFunction().builtInFunctions();
     }
 
     @Override
@@ -359,5 +361,20 @@ final class SessionValues
     @Override
     public SessionAccess access() {
         return context.access();
+    }
+
+    @Override
+    public List<OutputColumn> viewColumns(ViewDefinition view) {
+        return ExplicitViewText.columns(context.names().view(view), context.names());
+    }
+
+    @Override
+    public DatabaseCounters counters(String database) {
+        return environment.counters(database);
+    }
+
+    @Override
+    public long nodeStartMicros() {
+        return context.nodeStartMicros();
     }
 }

@@ -51,10 +51,10 @@ record SettingCommands(SessionContext context) {
         return Setting.all().stream()
                 .map(setting ->
                         new SystemSession.Setting(
-                                setting.sqlName(),
+                                setting,
                                 setting.withoutUnit(context.settings().get(setting)),
-                                setting.unit().orElse(null),
-                                setting.description()))
+                                setting.withoutUnit(context.settings().resetValue(setting)),
+                                context.settings().source(setting)))
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.DeferredChecks;
 import java.util.List;
@@ -157,6 +158,8 @@ final class StatementRunner {
                 continue;
             } catch (KvException failure) {
                 context.deadline().requireThread();
+                if (failure.kind() == KvException.Kind.DEADLOCK)
+                    context.statistics().counters().add(DatabaseCounters.Counter.DEADLOCKS, 1);
                 if (!context.isRepeatable() || attempt == MAX_ATTEMPTS) throw failure;
                 boolean hasOtherRoute = transaction.levels().leaveRoute(failure);
                 if (!hasOtherRoute && !failure.isConflict()) throw failure;

@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
@@ -101,6 +102,10 @@ final class TransactionState {
 
     SessionNotifications notifications() {
         return notifications;
+    }
+
+    DatabaseCounters counters() {
+        return statistics.counters();
     }
 
     SagaStarts sagas() {
@@ -331,6 +336,14 @@ final class TransactionState {
     }
 
     private void end(boolean committed) {
+        if (startMicros != null)
+            statistics
+                    .counters()
+                    .add(
+                            committed
+                                    ? DatabaseCounters.Counter.COMMITS
+                                    : DatabaseCounters.Counter.ROLLBACKS,
+                            1);
         status = TransactionStatus.IDLE;
         startMicros = null;
         number = null;

@@ -5,11 +5,9 @@ import io.capstan.sql.schema.Aggregation;
 import io.capstan.sql.schema.FunctionReference;
 import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
-import io.capstan.sql.table.ObjectDescriptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -107,27 +105,6 @@ final class AggregateTables {
                                             .map(symbol -> operatorOid(objects, symbol, operands))
                                             .orElse(0));
                 });
-    }
-
-    /// As `regoperator` prints it.
-    static Optional<String> operatorName(CatalogObjects objects, long oid) {
-        return objects.catalog()
-                .object(OperatorDefinition.class, (int) oid)
-                .map(operator ->
-                        new ObjectDescriptions(objects.catalog(), objects.session().searchPath())
-                                .of(operator)
-                                .substring("operator ".length()))
-                .or(() ->
-                        FunctionInfo.find(objects, oid, true)
-                                .map(operator ->
-                                        operator.name()
-                                                + (operator.parameterOids().size() == 1
-                                                        ? "(NONE,"
-                                                        : "(")
-                                                + operator.parameterOids().stream()
-                                                        .map(FunctionInfo::typeName)
-                                                        .collect(Collectors.joining(","))
-                                                + ")"));
     }
 
     /// 0 if there is no such operator yet.

@@ -64,6 +64,11 @@ final class Dependencies {
         objects.constraints().forEach(this::addConstraint);
         objects.storedQueries().forEach(this::addView);
         catalog.objects().forEach(this::addObject);
+        if (!catalog.objects(ExtensionType.class).isEmpty()) {
+            FunctionInfo.all(objects).forEach(each -> addMember(SchemaObjectKind.FUNCTION, each));
+            FunctionInfo.operators(objects)
+                    .forEach(each -> addMember(SchemaObjectKind.OPERATOR, each));
+        }
         objects.session().objectUses().forEach(this::addUse);
         return rows.stream();
     }
@@ -180,6 +185,15 @@ final class Dependencies {
                         case AUTOMATIC -> AUTOMATIC;
                         case INTERNAL -> object instanceof ExtensionType ? 'e' : INTERNAL;
                     });
+    }
+
+    private void addMember(SchemaObjectKind kind, FunctionInfo member) {
+        if (member.extension() != null)
+            add(
+                    new Address(kind.systemTableOid(), member.oid(), 0),
+                    member.extension().oid(),
+                    0,
+                    'e');
     }
 
     private void addUse(ObjectUse use) {

@@ -4,12 +4,43 @@ import io.capstan.sql.type.TypeNames;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The tables of `pg_catalog` about kinds of objects that Capstan cannot create. Clients join them
-/// to find out that there are none.
+/// The system tables about kinds of objects that Capstan cannot create. Clients join them to find
+/// out that there are none.
 final class EmptyTables {
     /// For each table: its name and oid, then the name and type of each column.
     private static final String DEFINITIONS =
             """
+            column_options 13501
+            table_catalog name, table_schema name, table_name name, column_name name,
+            option_name name, option_value varchar
+
+            foreign_data_wrapper_options 13502
+            foreign_data_wrapper_catalog name, foreign_data_wrapper_name name, option_name name,
+            option_value varchar
+
+            foreign_data_wrappers 13503
+            foreign_data_wrapper_catalog name, foreign_data_wrapper_name name,
+            authorization_identifier name, library_name varchar,
+            foreign_data_wrapper_language varchar
+
+            foreign_server_options 13504
+            foreign_server_catalog name, foreign_server_name name, option_name name,
+            option_value varchar
+
+            foreign_servers 13505
+            foreign_server_catalog name, foreign_server_name name,
+            foreign_data_wrapper_catalog name, foreign_data_wrapper_name name,
+            foreign_server_type varchar, foreign_server_version varchar,
+            authorization_identifier name
+
+            foreign_table_options 13506
+            foreign_table_catalog name, foreign_table_schema name, foreign_table_name name,
+            option_name name, option_value varchar
+
+            foreign_tables 13507
+            foreign_table_catalog name, foreign_table_schema name, foreign_table_name name,
+            foreign_server_catalog name, foreign_server_name name
+
             pg_aggregate 2600
               aggfnoid regproc, aggkind char, aggnumdirectargs int2, aggtransfn regproc,
               aggfinalfn regproc, aggcombinefn regproc, aggserialfn regproc,
@@ -43,6 +74,10 @@ final class EmptyTables {
               oid oid, evtname name, evtevent name, evtowner oid, evtfoid oid, evtenabled char,
               evttags _text
 
+            pg_file_settings 12110
+            sourcefile text, sourceline int4, seqno int4, name text, setting text, applied bool,
+            error text
+
             pg_foreign_data_wrapper 2328
               oid oid, fdwname name, fdwowner oid, fdwhandler oid, fdwvalidator oid,
               fdwacl _aclitem, fdwoptions _text
@@ -53,6 +88,10 @@ final class EmptyTables {
 
             pg_foreign_table 3118
               ftrelid oid, ftserver oid, ftoptions _text
+
+            pg_hba_file_rules 12114
+            line_number int4, type text, database _text, user_name _text, address text,
+            netmask text, auth_method text, options _text, error text
 
             pg_init_privs 3394
               objoid oid, classoid oid, objsubid int4, privtype char, initprivs _aclitem
@@ -98,10 +137,13 @@ final class EmptyTables {
             pg_replication_origin 6000
               roident oid, roname text
 
+            pg_replication_origin_status 12332
+            local_id oid, external_id text, remote_lsn pg_lsn, local_lsn pg_lsn
+
             pg_replication_slots 12257
               slot_name name, plugin name, slot_type text, datoid oid, database name,
               temporary bool, active bool, active_pid int4, xmin xid, catalog_xmin xid,
-              restart_lsn text, confirmed_flush_lsn text, wal_status text, safe_wal_size int8,
+              restart_lsn pg_lsn, confirmed_flush_lsn pg_lsn, wal_status text, safe_wal_size int8,
               two_phase bool
 
             pg_rules 12023
@@ -146,7 +188,7 @@ final class EmptyTables {
             pg_stat_replication 12227
               pid int4, usesysid oid, usename name, application_name text, client_addr text,
               client_hostname text, client_port int4, backend_start timestamptz, backend_xmin xid,
-              state text, sent_lsn text, write_lsn text, flush_lsn text, replay_lsn text,
+              state text, sent_lsn pg_lsn, write_lsn pg_lsn, flush_lsn pg_lsn, replay_lsn pg_lsn,
               write_lag interval, flush_lag interval, replay_lag interval, sync_priority int4,
               sync_state text, reply_time timestamptz
 
@@ -155,21 +197,33 @@ final class EmptyTables {
               stream_txns int8, stream_count int8, stream_bytes int8, total_txns int8,
               total_bytes int8, stats_reset timestamptz
 
+            pg_stat_slru 12232
+            name text, blks_zeroed int8, blks_hit int8, blks_read int8, blks_written int8,
+            blks_exists int8, flushes int8, truncates int8, stats_reset timestamptz
+
             pg_stat_subscription 12244
-              subid oid, subname name, pid int4, relid oid, received_lsn text,
+              subid oid, subname name, pid int4, relid oid, received_lsn pg_lsn,
               last_msg_send_time timestamptz, last_msg_receipt_time timestamptz,
-              latest_end_lsn text, latest_end_time timestamptz
+              latest_end_lsn pg_lsn, latest_end_time timestamptz
+
+            pg_stat_subscription_stats 12340
+            subid oid, subname name, apply_error_count int8, sync_error_count int8,
+            stats_reset timestamptz
 
             pg_stat_user_functions 12275
               funcid oid, schemaname name, funcname name, calls int8, total_time float8,
               self_time float8
 
             pg_stat_wal_receiver 12236
-              pid int4, status text, receive_start_lsn text, receive_start_tli int4,
-              written_lsn text, flushed_lsn text, received_tli int4,
+              pid int4, status text, receive_start_lsn pg_lsn, receive_start_tli int4,
+              written_lsn pg_lsn, flushed_lsn pg_lsn, received_tli int4,
               last_msg_send_time timestamptz, last_msg_receipt_time timestamptz,
-              latest_end_lsn text, latest_end_time timestamptz, slot_name text, sender_host text,
+              latest_end_lsn pg_lsn, latest_end_time timestamptz, slot_name text, sender_host text,
               sender_port int4, conninfo text
+
+            pg_stat_xact_user_functions 12280
+            funcid oid, schemaname name, funcname name, calls int8, total_time float8,
+            self_time float8
 
             pg_statistic_ext 3381
               oid oid, stxrelid oid, stxname name, stxnamespace oid, stxowner oid,
@@ -192,7 +246,7 @@ final class EmptyTables {
               subslotname name, subsynccommit text, subpublications _text
 
             pg_subscription_rel 6102
-              srsubid oid, srrelid oid, srsubstate char, srsublsn text
+              srsubid oid, srrelid oid, srsubstate char, srsublsn pg_lsn
 
             pg_transform 3576
               oid oid, trftype oid, trflang oid, trffromsql regproc, trftosql regproc
@@ -219,6 +273,13 @@ final class EmptyTables {
 
             pg_user_mappings 12327
               umid oid, srvid oid, srvname name, umuser oid, usename name, umoptions _text
+
+            user_mapping_options 13508
+            authorization_identifier name, foreign_server_catalog name, foreign_server_name name,
+            option_name name, option_value varchar
+
+            user_mappings 13509
+            authorization_identifier name, foreign_server_catalog name, foreign_server_name name
             """;
 
     private EmptyTables() {}
@@ -231,8 +292,11 @@ final class EmptyTables {
 
     private static SystemTable<?> table(String definition) {
         String[] words = definition.strip().split("[\\s,]+", -1);
+        int oid = Integer.parseInt(words[1]);
         SystemTable.Builder<Object> table =
-                SystemTable.inPgCatalog(words[0], Integer.parseInt(words[1]), _ -> Stream.empty());
+                oid > Oids.INFORMATION_SCHEMA
+                        ? SystemTable.inInformationSchema(words[0], oid, _ -> Stream.empty())
+                        : SystemTable.inPgCatalog(words[0], oid, _ -> Stream.empty());
         for (int i = 2; i < words.length; i += 2) {
             table.nulls(TypeNames.find(words[i + 1]).orElseThrow(), words[i]);
         }

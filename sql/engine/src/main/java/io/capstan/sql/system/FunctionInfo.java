@@ -1,6 +1,5 @@
 package io.capstan.sql.system;
 
-import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
@@ -10,7 +9,9 @@ import io.capstan.sql.function.Signature;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
+import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,13 +19,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Anything with a row in `pg_proc` or `pg_operator`. Its oid is its place in the list of
 /// functions, so it can change from one release to the next.
 ///
 /// The list begins with the codec functions that `pg_type` refers to, which SQL cannot call.
 record FunctionInfo(
-        int oid, Signature signature, FunctionKind kind, Volatility volatility, boolean strict) {
+        int oid,
+        Signature signature,
+        FunctionKind kind,
+        Volatility volatility,
+        boolean strict,
+        FunctionDefinition.@Nullable Owner extension) {
     private static final int FIRST_OID = 5000;
     private static final List<String> CODECS =
             Stream.of("in", "out", "recv", "send")
@@ -32,7 +39,15 @@ record FunctionInfo(
                             Stream.concat(
                                     SqlType.all().stream()
                                             .map(type -> TypeProperties.codecName(type, direction)),
-                                    Stream.of("enum_" + direction, "domain_" + direction)))
+                                    Stream.of(
+                                                    "enum_",
+                                                    "domain_",
+                                                    "citext",
+                                                    "hstore_",
+                                                    "ltree_",
+                                                    "lquery_",
+                                                    "ltxtquery_")
+                                            .map(prefix -> prefix + direction)))
                     .distinct()
                     .toList();
 
@@ -48,7 +63,9 @@ record FunctionInfo(
         int count = CODECS.size() + objects.session().functionCatalog().definitions().size();
         return IntStream.range(FIRST_OID, FIRST_OID + count)
                 .mapToObj(oid -> find(objects, oid, operators))
-                .flatMap(Optional::stream);
+                .flatMap(Optional::stream)
+                // The signatures of citext lack its oid in this database.
+                .filter(function -> function.resultOid() != SqlType.of(TypeKind.CITEXT).oid());
     }
 
     static Optional<FunctionInfo> find(CatalogObjects objects, long oid) {
@@ -73,7 +90,8 @@ record FunctionInfo(
                                 found.signature(),
                                 found.kind(),
                                 found.volatility(),
-                                found.isStrict()));
+                                found.isStrict(),
+                                found.extension()));
     }
 
     static String callOf(FunctionCatalog functions, int oid) {
@@ -105,6 +123,27 @@ record FunctionInfo(
         return signature.name();
     }
 
+    int schemaOid() {
+        return extension == null ? Oids.PG_CATALOG : extension.schemaOid();
+    }
+
+    boolean isNamed(QualifiedName name) {
+        return name().equals(name.name())
+                && (name.schema() == null
+                        || name.schema()
+                                .equals(
+                                        extension == null
+                                                ? CatalogObjects.PG_CATALOG.name()
+                                                : extension.schema()));
+    }
+
+    /// The schema and a dot, unless the search path has it.
+    String qualifier(CatalogObjects objects) {
+        return extension == null || objects.session().searchPath().contains(extension.schema())
+                ? ""
+                : Identifiers.quote(extension.schema()) + ".";
+    }
+
     char kindCode() {
         return switch (kind) {
             case SCALAR, SET_RETURNING -> 'f';
@@ -132,10 +171,14 @@ record FunctionInfo(
     }
 
     /// A codec's true parameters have types that do not exist here, so its name alone decides.
-    boolean takes(List<String> typeNames) {
+    boolean takes(CatalogObjects objects, List<String> typeNames) {
         return CODECS.contains(name())
                 || typeNames.stream()
-                        .map(type -> TypeResolver.resolve(Parser.parseTypeName(type)).oid())
+                        .map(type ->
+                                objects.session()
+                                        .declaredType(Parser.parseTypeName(type))
+                                        .asType()
+                                        .oid())
                         .toList()
                         .equals(parameterOids());
     }
@@ -168,7 +211,8 @@ record FunctionInfo(
                 new Signature(CODECS.get(index), any, 1, false, any),
                 FunctionKind.SCALAR,
                 Volatility.STABLE,
-                true);
+                true,
+                null);
     }
 
     /// The name of any type that `pg_proc` refers to.

@@ -38,7 +38,7 @@ final class IndexClasses {
                                 .with("oid", entry.oid())
                                 .with("opcmethod", entry.operatorClass().method().oid)
                                 .with("opcname", entry.operatorClass().name())
-                                .with("opcintype", typeOid(entry.input()))
+                                .with("opcintype", typeOid(objects, entry))
                                 .with("opcdefault", entry.operatorClass().isDefault()));
     }
 
@@ -78,6 +78,14 @@ final class IndexClasses {
     private static Optional<InstalledExtension> extension(
             CatalogObjects objects, OperatorClasses.Entry entry) {
         return OperatorClasses.extensionOf(entry.operatorClass(), objects.catalog());
+    }
+
+    private static int typeOid(CatalogObjects objects, OperatorClasses.Entry entry) {
+        return extension(objects, entry)
+                .filter(_ -> TypeNames.find(entry.input()).isEmpty())
+                .flatMap(extension -> objects.catalog().type(extension.schemaOid(), entry.input()))
+                .map(SqlType::oid)
+                .orElseGet(() -> typeOid(entry.input()));
     }
 
     private static int typeOid(String input) {

@@ -45,7 +45,7 @@ final class InspectionFunctions {
                 "pg_get_replica_identity_index(regclass) regclass",
                 InspectionFunctions::replicaIdentity);
         registry.scalar("pg_size_bytes(text) int8", a -> sizeBytes(a.text(0)));
-        registry.scalar("pg_client_encoding() name", _ -> "UTF8");
+
         registry.scalar(
                 "pg_encoding_max_length(int4) int4",
                 a -> a.int4(0) == ServerTables.UTF8 ? 4L : null);

@@ -4,7 +4,6 @@ import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.BuiltInTrigger;
@@ -33,6 +32,8 @@ public final class ObjectNames {
     public static long oid(SystemSession session, TypeKind kind, String text) {
         if (SearchNames.serves(kind)) return SearchNames.oid(session, kind, text);
         CatalogObjects objects = CatalogObjects.of(session);
+        if (kind == TypeKind.REGOPER || kind == TypeKind.REGOPERATOR)
+            return new OperatorNames(objects, kind).oid(text);
         if (kind == TypeKind.REGPROCEDURE) {
             return findOverload(objects, text)
                     .orElseThrow(() -> missing(SqlState.UNDEFINED_FUNCTION, "function", text));
@@ -49,29 +50,23 @@ public final class ObjectNames {
     static Optional<String> findName(CatalogObjects objects, TypeKind kind, long oid) {
         return switch (kind) {
             case REGCLASS -> objects.relation(oid).map(objects::shortName);
-            case REGTYPE ->
-                    TypeInfo.find(objects, oid)
-                            .map(TypeInfo::shortName)
-                            .or(() ->
-                                    Stream.of(DeclaredType.Polymorphic.values())
-                                            .filter(type -> type.oid() == oid)
-                                            .findFirst()
-                                            .map(type -> type.asType().displayName()));
+            case REGTYPE -> TypeInfo.find(objects, oid).map(TypeInfo::shortName);
             case REGNAMESPACE ->
                     objects.schema(oid).map(SchemaDefinition::name).map(Identifiers::quote);
             case REGPROC ->
                     FunctionInfo.find(objects, oid)
-                            .map(FunctionInfo::name)
-                            .map(Identifiers::quote)
+                            .map(found ->
+                                    found.qualifier(objects) + Identifiers.quote(found.name()))
                             .or(() -> RoutineInfo.find(objects, oid).map(RoutineInfo::uniqueName))
                             .or(() ->
                                     BuiltInTrigger.withOid((int) oid)
                                             .map(BuiltInTrigger::functionName));
             case REGPROCEDURE ->
                     FunctionInfo.find(objects, oid)
-                            .map(FunctionInfo::nameWithTypes)
+                            .map(found -> found.qualifier(objects) + found.nameWithTypes())
                             .or(() ->
                                     RoutineInfo.find(objects, oid).map(RoutineInfo::nameWithTypes));
+            case REGOPER, REGOPERATOR -> new OperatorNames(objects, kind).name(oid);
             case REGROLE -> RoleTables.nameOf(objects.session(), oid).map(Identifiers::quote);
             default -> throw new IllegalArgumentException(kind + " does not name catalog objects");
         };
@@ -115,18 +110,18 @@ public final class ObjectNames {
                         RoutineInfo.find(objects, oid)
                                 .map(routine -> routine.takes(types))
                                 .orElseGet(() ->
-                                        FunctionInfo.find(objects, oid).orElseThrow().takes(types)))
+                                        FunctionInfo.find(objects, oid)
+                                                .orElseThrow()
+                                                .takes(objects, types)))
                 .findFirst();
     }
 
     private static List<Integer> overloads(CatalogObjects objects, QualifiedName name) {
         Stream<Integer> defined = RoutineInfo.named(objects, name).map(RoutineInfo::oid);
-        if (name.schema() != null && !name.schema().equals(CatalogObjects.PG_CATALOG.name())) {
-            return defined.toList();
-        }
+
         return Stream.concat(
                         FunctionInfo.all(objects)
-                                .filter(function -> function.name().equals(name.name()))
+                                .filter(function -> function.isNamed(name))
                                 .map(FunctionInfo::oid),
                         defined)
                 .toList();

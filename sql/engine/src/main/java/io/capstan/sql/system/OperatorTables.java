@@ -35,7 +35,7 @@ final class OperatorTables {
         return inPgCatalog("pg_operator", 2617, FunctionInfo::operators)
                 .column("oid", OID, FunctionInfo::oid)
                 .column("oprname", NAME, FunctionInfo::name)
-                .constant("oprnamespace", OID, Oids.PG_CATALOG)
+                .column("oprnamespace", OID, FunctionInfo::schemaOid)
                 .constant("oprowner", OID, Oids.OWNER)
                 .column("oprkind", CHAR, row -> isPrefix(row) ? 'l' : 'b')
                 .flags(false, "oprcanmerge", "oprcanhash")

@@ -72,6 +72,10 @@ record PrivilegeFunctions(CatalogObjects objects, Arguments a, Rights rights, in
                 "has_foreign_data_wrapper_privilege",
                 "",
                 call -> call.onNothing("foreign-data wrapper"));
+        registry.forTypes("", "name, ", "oid, ")
+                .scalar(
+                        "has_parameter_privilege(Ttext, text) bool",
+                        a -> of(a, a.count() == 3).onParameter());
         AclText.register(registry);
         PolicyTables.register(registry);
     }
@@ -235,6 +239,14 @@ record PrivilegeFunctions(CatalogObjects objects, Arguments a, Rights rights, in
                 && !List.of("pg_default", "pg_global").contains(name))
             throw ObjectNames.missing(SqlState.UNDEFINED_OBJECT, "tablespace", name);
         return holdsOnBuiltIn(0, wanted(SqlPrivilege.CREATE.bit()));
+    }
+
+    /// No privilege on a setting can be granted.
+    private boolean onParameter() {
+        for (String word : words())
+            if (!word.matches("(?i)(set|alter system)( with grant option)?"))
+                throw unrecognized(word);
+        return rights.who().isSuperuser();
     }
 
     /// For a kind of object that cannot be created.

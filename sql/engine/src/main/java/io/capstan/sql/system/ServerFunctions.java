@@ -38,6 +38,9 @@ final class ServerFunctions {
                 a -> a.text(0).matches("(?i)utf-?8") ? ServerTables.UTF8 : -1L);
         registry.scalar("getdatabaseencoding() name", _ -> "UTF8");
         registry.scalar("pg_tablespace_location(oid) text", _ -> "");
+        // No relation has a file of its own.
+        registry.scalar("pg_relation_filenode(regclass) oid", _ -> null);
+        registry.scalar("pg_relation_filepath(regclass) text", _ -> null);
         registry.scalar("pg_is_in_recovery() bool", _ -> false);
         registry.scalar(
                 "pg_my_temp_schema() oid",
@@ -47,7 +50,14 @@ final class ServerFunctions {
                                 .map(schema -> (long) schema.oid())
                                 .orElse(0L));
         registry.scalar("pg_is_other_temp_schema(oid) bool", _ -> false);
-        registry.scalar("pg_size_pretty(int8) text", a -> prettySize(a.int8(0)));
+        registry.forTypes("int2", "int4", "int8", "numeric")
+                .scalar(
+                        "pg_size_pretty(T) text",
+                        a ->
+                                Math.abs(a.float8(0)) < SIZE_UNIT_LIMIT
+                                                || !Double.isFinite(a.float8(0))
+                                        ? a.formatted(0) + " bytes"
+                                        : prettySize(a.float8(0)));
     }
 
     private static String userName(Arguments a) {
@@ -73,13 +83,13 @@ final class ServerFunctions {
                 keyword.bareLabel() ? "can be bare label" : "requires AS");
     }
 
-    private static String prettySize(long bytes) {
-        double size = Math.abs((double) bytes);
+    private static String prettySize(double bytes) {
+        double size = Math.abs(bytes);
         String unit = "bytes";
         for (int i = 0; i < SIZE_UNITS.size() && Math.round(size) >= SIZE_UNIT_LIMIT; i++) {
             size /= 1024;
             unit = SIZE_UNITS.get(i);
         }
-        return Long.signum(bytes) * Math.round(size) + " " + unit;
+        return (bytes < 0 ? -1 : 1) * Math.round(size) + " " + unit;
     }
 }

@@ -91,14 +91,36 @@ final class ServerTables {
 
     private static SystemTable<?> pgSettings() {
         return inPgCatalog("pg_settings", 12_104, objects -> objects.session().settings().stream())
-                .column("name", TEXT, Setting::name)
+                .column("name", TEXT, row -> row.definition().sqlName())
                 .column("setting", TEXT, Setting::value)
-                .column("unit", TEXT, Setting::unit)
+                .column("unit", TEXT, row -> row.definition().unit().orElse(null))
                 .nulls(TEXT, "category")
-                .column("short_desc", TEXT, Setting::description)
-                .nulls(TEXT, "extra_desc", "context", "vartype", "source", "min_val", "max_val")
-                .nulls(TEXT.array(), "enumvals")
-                .nulls(TEXT, "boot_val", "reset_val", "sourcefile")
+                .column("short_desc", TEXT, row -> row.definition().description())
+                .nulls(TEXT, "extra_desc")
+                .column("context", TEXT, row -> row.definition().isReadOnly() ? "internal" : "user")
+                .column("vartype", TEXT, row -> row.definition().typeName())
+                .column("source", TEXT, Setting::source)
+                .column(
+                        "min_val",
+                        TEXT,
+                        row -> row.definition().bounds().stream().findFirst().orElse(null))
+                .column(
+                        "max_val",
+                        TEXT,
+                        row -> row.definition().bounds().stream().skip(1).findFirst().orElse(null))
+                .column(
+                        "enumvals",
+                        TEXT.array(),
+                        row ->
+                                row.definition().choices().isEmpty()
+                                        ? null
+                                        : row.definition().choices())
+                .column(
+                        "boot_val",
+                        TEXT,
+                        row -> row.definition().withoutUnit(row.definition().initialValue()))
+                .column("reset_val", TEXT, Setting::resetValue)
+                .nulls(TEXT, "sourcefile")
                 .nulls(INT4, "sourceline")
                 .flags(false, "pending_restart")
                 .build();

@@ -2,8 +2,6 @@ package io.capstan.sql.system;
 
 import static io.capstan.sql.system.SystemTable.inPgCatalog;
 import static io.capstan.sql.type.SqlType.BOOL;
-import static io.capstan.sql.type.SqlType.FLOAT8;
-import static io.capstan.sql.type.SqlType.INT4;
 import static io.capstan.sql.type.SqlType.INT8;
 import static io.capstan.sql.type.SqlType.NAME;
 import static io.capstan.sql.type.SqlType.OID;
@@ -15,14 +13,13 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.time.DateTimes;
 import java.util.List;
 
-/// The views of `pg_catalog` about prepared statements and the use of databases.
+/// The views of `pg_catalog` about prepared statements and the use of sequences.
 final class SessionViews {
     private SessionViews() {}
 
     static List<SystemTable<?>> all() {
         return List.of(
                 pgPreparedStatements(),
-                pgStatDatabase(),
                 sequenceReads("pg_statio_all_sequences", 12_209),
                 sequenceReads("pg_statio_user_sequences", 12_218));
     }
@@ -44,52 +41,6 @@ final class SessionViews {
                         row -> row.parameterTypes().stream().map(SqlType::oid).toList())
                 .column("from_sql", BOOL, SystemSession.Prepared::fromSql)
                 .nulls(INT8, "generic_plans", "custom_plans")
-                .build();
-    }
-
-    /// As in [StatisticsViews], what is not counted is NULL.
-    private static SystemTable<?> pgStatDatabase() {
-        return inPgCatalog(
-                        "pg_stat_database",
-                        12_266,
-                        objects -> objects.session().databases().stream())
-                .column("datid", OID, ServerTables::databaseOid)
-                .column("datname", NAME, name -> name)
-                .lookup(
-                        "numbackends",
-                        INT4,
-                        (objects, name) ->
-                                objects.session().clusterActivity().sessions().stream()
-                                        .filter(session -> session.database().equals(name))
-                                        .count())
-                .nulls(
-                        INT8,
-                        "xact_commit",
-                        "xact_rollback",
-                        "blks_read",
-                        "blks_hit",
-                        "tup_returned",
-                        "tup_fetched",
-                        "tup_inserted",
-                        "tup_updated",
-                        "tup_deleted")
-                .nulls(
-                        INT8,
-                        "conflicts",
-                        "temp_files",
-                        "temp_bytes",
-                        "deadlocks",
-                        "checksum_failures")
-                .nulls(TIMESTAMPTZ, "checksum_last_failure")
-                .nulls(
-                        FLOAT8,
-                        "blk_read_time",
-                        "blk_write_time",
-                        "session_time",
-                        "active_time",
-                        "idle_in_transaction_time")
-                .nulls(INT8, "sessions", "sessions_abandoned", "sessions_fatal", "sessions_killed")
-                .nulls(TIMESTAMPTZ, "stats_reset")
                 .build();
     }
 

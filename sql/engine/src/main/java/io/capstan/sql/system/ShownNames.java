@@ -59,7 +59,7 @@ record ShownNames(CatalogObjects objects) {
         String written = Objects.requireNonNull(name.schema());
         if (written.equals("pg_catalog")) return name.name();
         String schema =
-                has(written, SchemaObjectKind.OPERATOR, name.name())
+                has(written, SchemaObjectKind.OPERATOR, name.name()) || isOfExtension(name)
                         ? written
                         : extensionSchema(
                                 written.equals(ResolvedCall.TRIGRAM_SCHEMA)
@@ -80,9 +80,10 @@ record ShownNames(CatalogObjects objects) {
     private Optional<String> object(SchemaObjectKind kind, QualifiedName name) {
         String schema = name.schema() != null ? name.schema() : extensionSchema(name.name());
         if (schema == null) return Optional.empty();
-        boolean mayBeOfCitext =
-                kind == SchemaObjectKind.FUNCTION && schema.equals(extensionSchema("citext"));
-        if (name.schema() != null && !mayBeOfCitext && !has(schema, kind, name.name()))
+        boolean mayBeOfExtension =
+                kind == SchemaObjectKind.FUNCTION
+                        && (schema.equals(extensionSchema("citext")) || isOfExtension(name));
+        if (name.schema() != null && !mayBeOfExtension && !has(schema, kind, name.name()))
             return Optional.empty();
         boolean visible =
                 objects.session().searchPath().stream()
@@ -107,5 +108,12 @@ record ShownNames(CatalogObjects objects) {
                 .flatMap(found ->
                         objects.catalog().named(SchemaObject.class, found.oid(), name).stream())
                 .anyMatch(object -> object.kind().systemTableOid() == kind.systemTableOid());
+    }
+
+    private boolean isOfExtension(QualifiedName name) {
+        return !objects.session()
+                .functionCatalog()
+                .extensionsOffering(name.schema(), name.name())
+                .isEmpty();
     }
 }

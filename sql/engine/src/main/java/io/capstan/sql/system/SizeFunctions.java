@@ -2,6 +2,8 @@ package io.capstan.sql.system;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -35,6 +37,11 @@ final class SizeFunctions {
         registry.scalar("pg_column_size(any) int4", SizeFunctions::ofValue);
         registry.scalar("pg_database_size(name) int8", a -> ofDatabase(session(a), a.text(0)));
         registry.scalar("pg_database_size(oid) int8", SizeFunctions::ofDatabaseWithOid);
+        registry.forTypes("name", "oid")
+                .scalar("pg_tablespace_size(T) int8", SizeFunctions::ofTablespace);
+        registry.scalar(
+                "pg_relation_size(regclass, text) int8",
+                a -> ofRelation(a, isMainFork(a.text(1)), false));
     }
 
     /// A value of varying length counts with the four bytes of PostgreSQL's header.
@@ -113,5 +120,24 @@ final class SizeFunctions {
             sum += bytes.getAsLong();
         }
         return sum;
+    }
+
+    private static @Nullable Long ofTablespace(Arguments a) {
+        if (!a.value(0).equals("pg_default") && !a.value(0).equals((long) Oids.DEFAULT_TABLESPACE))
+            throw ObjectNames.missing(SqlState.UNDEFINED_OBJECT, "tablespace", a.value(0));
+        long sum = 0;
+        for (String database : session(a).databases()) {
+            Long bytes = ofDatabase(session(a), database);
+            if (bytes == null) return null;
+            sum += bytes;
+        }
+        return sum;
+    }
+
+    /// There are no maps of free space or visibility.
+    private static boolean isMainFork(String fork) {
+        if (!fork.matches("main|fsm|vm|init"))
+            throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "invalid fork name");
+        return fork.equals("main");
     }
 }

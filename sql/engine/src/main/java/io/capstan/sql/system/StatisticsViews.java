@@ -32,6 +32,12 @@ final class StatisticsViews {
     static List<SystemTable<?>> all() {
         return List.of(
                 pgStats(),
+                tableUse("pg_stat_sys_tables", 12_152),
+                tableReads("pg_statio_sys_tables", 12_175),
+                indexUse("pg_stat_sys_indexes", 12_188),
+                indexReads("pg_statio_sys_indexes", 12_201),
+                tableChanges("pg_stat_xact_all_tables", 12_147).build(),
+                tableChanges("pg_stat_xact_user_tables", 12_166).build(),
                 tableUse("pg_stat_all_tables", 12_142),
                 tableUse("pg_stat_user_tables", 12_161),
                 tableReads("pg_statio_all_tables", 12_170),
@@ -42,10 +48,14 @@ final class StatisticsViews {
                 indexReads("pg_statio_user_indexes", 12_205));
     }
 
-    private static SystemTable<?> tableUse(String name, int oid) {
+    private static SystemTable.Builder<RelationInfo.Table> tableChanges(String name, int oid) {
         return tables(name, oid)
                 .nulls(INT8, "seq_scan", "seq_tup_read", "idx_scan", "idx_tup_fetch")
-                .nulls(INT8, "n_tup_ins", "n_tup_upd", "n_tup_del", "n_tup_hot_upd")
+                .nulls(INT8, "n_tup_ins", "n_tup_upd", "n_tup_del", "n_tup_hot_upd");
+    }
+
+    private static SystemTable<?> tableUse(String name, int oid) {
+        return tableChanges(name, oid)
                 .lookup(
                         "n_live_tup",
                         INT8,
@@ -189,18 +199,27 @@ final class StatisticsViews {
     }
 
     private static SystemTable.Builder<RelationInfo.Table> tables(String name, int oid) {
-        return inPgCatalog(name, oid, CatalogObjects::tables)
+        return inPgCatalog(
+                        name, oid, objects -> objects.tables().filter(_ -> !isOfSystemTables(name)))
                 .column("relid", OID, RelationInfo::oid)
                 .column("schemaname", NAME, row -> row.schema().name())
                 .column("relname", NAME, RelationInfo::name);
     }
 
     private static SystemTable.Builder<RelationInfo.Index> indexes(String name, int oid) {
-        return inPgCatalog(name, oid, CatalogObjects::indexes)
+        return inPgCatalog(
+                        name,
+                        oid,
+                        objects -> objects.indexes().filter(_ -> !isOfSystemTables(name)))
                 .column("relid", OID, row -> row.table().oid())
                 .column("indexrelid", OID, RelationInfo::oid)
                 .column("schemaname", NAME, row -> row.schema().name())
                 .column("relname", NAME, row -> row.table().name())
                 .column("indexrelname", NAME, RelationInfo::name);
+    }
+
+    /// They are not stored, so these views are empty.
+    private static boolean isOfSystemTables(String view) {
+        return view.contains("_sys_");
     }
 }

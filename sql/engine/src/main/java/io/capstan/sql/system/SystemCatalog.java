@@ -58,6 +58,7 @@ public final class SystemCatalog {
 
         // Sessions
         all.addAll(StatisticsViews.all());
+        all.addAll(MonitorViews.all());
         all.addAll(ProgressViews.all());
         all.addAll(StatementViews.all());
         all.add(SagaView.table());

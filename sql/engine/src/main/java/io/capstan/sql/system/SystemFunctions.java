@@ -36,6 +36,8 @@ public final class SystemFunctions {
         functions.addComments();
         functions.addAbsentFeatures();
         ServerFunctions.register(registry.stable());
+        StandardFunctions.register(registry);
+        MonitorViews.register(registry);
         SizeFunctions.register(registry.stable());
         InspectionFunctions.register(registry.stable());
         StatementViews.register(registry);
@@ -174,6 +176,12 @@ public final class SystemFunctions {
                 "to_regprocedure(text) regprocedure",
                 (objects, a) ->
                         ObjectNames.findOverload(objects, a.text(0)).map(Integer::longValue));
+        add(
+                "to_regoper(text) regoper",
+                (objects, a) -> new OperatorNames(objects, TypeKind.REGOPER).find(a.text(0)));
+        add(
+                "to_regoperator(text) regoperator",
+                (objects, a) -> new OperatorNames(objects, TypeKind.REGOPERATOR).find(a.text(0)));
         add("pg_get_serial_sequence(text, text) text", SystemFunctions::serialSequence);
         add("pg_sequence_last_value(regclass) int8", SystemFunctions::lastValue);
         registry.scalar(
@@ -198,8 +206,7 @@ public final class SystemFunctions {
         add(
                 "pg_operator_is_visible(oid) bool",
                 (objects, a) ->
-                        AggregateTables.operatorName(objects, a.int8(0))
-                                .map(name -> !name.matches("[^(]*\\..*")));
+                        new OperatorNames(objects, TypeKind.REGOPERATOR).isVisible(a.int8(0)));
         add(
                 "pg_opclass_is_visible(oid) bool",
                 (_, a) ->
@@ -301,7 +308,12 @@ public final class SystemFunctions {
 
     private static String typeNames(Arguments a) {
         return a.array(0).elements().stream()
-                .map(oid -> FunctionInfo.typeName((Long) Objects.requireNonNull(oid)))
+                .map(oid ->
+                        ObjectNames.findName(
+                                        CatalogObjects.of(a.context()),
+                                        TypeKind.REGTYPE,
+                                        (Long) Objects.requireNonNull(oid))
+                                .orElseGet(() -> FunctionInfo.typeName((Long) oid)))
                 .collect(Collectors.joining(", "));
     }
 

@@ -6,6 +6,7 @@ import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.partition.PartitionText;
+import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.schema.ObjectUse;
@@ -15,8 +16,10 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.session.setting.SettingDefinition;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.TypeName;
+import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.table.transaction.LargeObjects;
 import io.capstan.sql.type.SqlType;
@@ -25,12 +28,11 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// What the system tables and functions need to know of the session that uses them.
 public interface SystemSession extends TypeContext {
     /// A row of `pg_settings`. With a unit, the value is a plain number.
-    record Setting(String name, String value, @Nullable String unit, String description) {}
+    record Setting(SettingDefinition definition, String value, String resetValue, String source) {}
 
     /// What ALTER DATABASE or ALTER ROLE has stored, as `name=value`. An empty name stands for all.
     record StoredSetting(String database, String role, String assignment) {}
@@ -124,6 +126,14 @@ public interface SystemSession extends TypeContext {
     default Optional<BitSet> writableColumns(ViewDefinition view) {
         return Optional.empty();
     }
+
+    /// With their sources.
+    List<OutputColumn> viewColumns(ViewDefinition view);
+
+    /// What the sessions of this node have done in the database.
+    DatabaseCounters counters(String database);
+
+    long nodeStartMicros();
 
     /// What the definitions of tables and views use.
     default List<ObjectUse> objectUses() {

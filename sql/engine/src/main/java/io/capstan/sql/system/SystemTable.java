@@ -7,6 +7,8 @@ import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TextFormat;
+import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -178,6 +180,12 @@ final class SystemTable<T> implements VirtualTable {
             for (String columnName : columnNames) {
                 constant(columnName, type, null);
             }
+            return this;
+        }
+
+        Builder<T> zeros(SqlType type, String... columnNames) {
+            for (String columnName : columnNames)
+                constant(columnName, type, TextFormat.parse(type, "0", TypeContext.UTC));
             return this;
         }
 

@@ -13,6 +13,7 @@ import io.capstan.sql.type.CompositeType;
 import io.capstan.sql.type.DomainType;
 import io.capstan.sql.type.EnumType;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.TypeNames;
 import java.util.List;
 import java.util.Optional;
@@ -31,13 +32,14 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
                                         ? Stream.of(types.of(type))
                                         : types.rowType(entry).stream());
         return Stream.concat(
-                        SqlType.all().stream(),
+                        Stream.concat(SqlType.all().stream(), SystemTypes.all()),
                         defined.flatMap(type -> Stream.of(type, type.array())))
                 .map(type -> new TypeInfo(objects, type));
     }
 
     static Optional<TypeInfo> find(CatalogObjects objects, long oid) {
-        return SqlType.byOid(oid)
+        return SystemTypes.find(oid)
+                .or(() -> SqlType.byOid(oid))
                 .or(() -> objects.catalog().types().find(oid))
                 .map(type -> new TypeInfo(objects, type));
     }
@@ -56,7 +58,10 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
     }
 
     private static Optional<SqlType> inSchema(CatalogObjects objects, String schema, String name) {
-        if (schema.equals(CatalogObjects.PG_CATALOG.name())) return TypeNames.find(name);
+        if (schema.equals(CatalogObjects.PG_CATALOG.name()))
+            return TypeNames.find(name).or(() -> SystemTypes.find(schema, name));
+        if (schema.equals(CatalogObjects.INFORMATION_SCHEMA.name()))
+            return SystemTypes.find(schema, name);
         return objects.catalog()
                 .schema(schema)
                 .flatMap(found -> objects.catalog().type(found.oid(), name));
@@ -67,7 +72,7 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
         return switch (objects.catalog().types().entryOf(type).orElse(null)) {
             case TypeDefinition definition -> objects.catalog().schema(definition.schemaOid());
             case RelationDefinition relation -> objects.catalog().schema(relation.schemaOid());
-            case null, default -> CatalogObjects.PG_CATALOG;
+            case null, default -> SystemTypes.schemaOf(type);
         };
     }
 
@@ -97,6 +102,7 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
 
     /// `pg_type.typtype`.
     char kindCode() {
+        if (type.kind() == TypeKind.VOID) return 'p';
         if (type.isArray()) return type.isStorable() ? 'b' : 'p';
         return switch (type.userType()) {
             case DomainType _ -> 'd';
@@ -120,9 +126,7 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
     }
 
     long arrayOid() {
-        return !type.isArray() && (type.userType() != null || type.kind().hasArrayType())
-                ? type.array().unsignedOid()
-                : 0;
+        return !type.isArray() && type.kind().hasArrayType() ? type.array().unsignedOid() : 0;
     }
 
     Optional<DomainDefinition> domain() {

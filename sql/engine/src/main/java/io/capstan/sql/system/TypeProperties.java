@@ -1,5 +1,7 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.inverted.OperatorClasses;
+import io.capstan.sql.schema.IndexMethod;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
@@ -57,6 +59,14 @@ final class TypeProperties {
     }
 
     static int operatorClass(SqlType type) {
+        if (type.kind().isOfExtension() && type.kind().hasHandler())
+            return OperatorClasses.ALL.stream()
+                    .filter(entry ->
+                            entry.operatorClass().method() == IndexMethod.BTREE
+                                    && entry.accepts(type.scalar()))
+                    .mapToInt(OperatorClasses.Entry::oid)
+                    .findFirst()
+                    .orElse(0);
         return FIRST_OPERATOR_CLASS_OID + type.withoutDefinition().oid();
     }
 
@@ -70,6 +80,7 @@ final class TypeProperties {
             return direction.matches("in|recv")
                     ? "domain_" + direction
                     : codecName(type.base(), direction);
+        if (type.kind() == TypeKind.VOID) return "void_" + direction;
         if (type.isEnum()) return "enum_" + direction;
         if (type.is(SqlType.RECORD)) return "record_" + direction;
         if (type.kind().hasHandler()) {

@@ -106,7 +106,7 @@ final class TypeTables {
         return inPgCatalog("pg_proc", 1255, FunctionInfo::all)
                 .column("oid", OID, FunctionInfo::oid)
                 .column("proname", NAME, FunctionInfo::name)
-                .constant("pronamespace", OID, Oids.PG_CATALOG)
+                .column("pronamespace", OID, FunctionInfo::schemaOid)
                 .constant("proowner", OID, Oids.OWNER)
                 .constant("prolang", OID, Oids.INTERNAL_LANGUAGE)
                 .constant("procost", FLOAT4, 1f)

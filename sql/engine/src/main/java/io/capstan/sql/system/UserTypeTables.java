@@ -74,7 +74,7 @@ final class UserTypeTables {
                 relation.kind() == RelationInfo.Kind.COMPOSITE_TYPE
                         ? catalog.type(relation.schema().oid(), relation.name())
                         : catalog.types().rowType(catalog.entry(relation.oid()).orElse(null));
-        return type.map(SqlType::unsignedOid).orElse(0L);
+        return type.or(() -> SystemTypes.rowOf(relation)).map(SqlType::unsignedOid).orElse(0L);
     }
 
     /// `pg_get_constraintdef`, if the oid is that of a domain's check.

@@ -5,7 +5,10 @@ import static io.capstan.sql.type.SqlType.NAME;
 import static io.capstan.sql.type.SqlType.OID;
 import static io.capstan.sql.type.SqlType.PG_NODE_TREE;
 
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.plan.OutputColumn;
 import java.util.Optional;
+import java.util.StringJoiner;
 
 /// `pg_rewrite`. In PostgreSQL the query of a view is a rule, and it is the rule that depends on
 /// tables. So `pg_dump` can create a view early, and give it its query after a primary key.
@@ -25,8 +28,23 @@ final class ViewRules {
                 .constant("ev_enabled", CHAR, 'O')
                 .flags(true, "is_instead")
                 .constant("ev_qual", PG_NODE_TREE, "<>")
-                .column("ev_action", PG_NODE_TREE, view -> view.definition().sql())
+                .lookup("ev_action", PG_NODE_TREE, ViewRules::tree)
                 .build();
+    }
+
+    /// Of PostgreSQL's tree of the query, only the part that says where each column comes from.
+    /// Tools read it to find the keys of a view.
+    private static String tree(CatalogObjects objects, RelationInfo.View view) {
+        var targets = new StringJoiner(" ", "(", ")").setEmptyValue("<>");
+        int number = 0;
+        for (OutputColumn column : objects.session().viewColumns(view.definition()))
+            targets.add(
+                    SqlErrors.format(
+                            "{TARGETENTRY :resno %s :resorigtbl %s :resorigcol %s :resjunk false}",
+                            ++number,
+                            Integer.toUnsignedLong(column.tableOid()),
+                            column.columnNumber()));
+        return "({QUERY :commandType 1 :targetList " + targets + "})";
     }
 
     /// The catalog gives a rule no oid, so this derives one from its view.

@@ -1,5 +1,6 @@
 package io.capstan.sql.table;
 
+import io.capstan.sql.builtin.ExtensionMembers;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -40,6 +41,7 @@ import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.TypeKind;
+import io.capstan.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,6 +72,7 @@ public final class CatalogNamespace implements Namespace {
     private boolean isForStoredText;
 
     private @Nullable FunctionCatalog functions;
+    private @Nullable FunctionCatalog builtInFunctions;
     private VisibleObjects visible;
 
     /// Shared with the namespaces in it.
@@ -109,6 +112,7 @@ public final class CatalogNamespace implements Namespace {
     private CatalogNamespace withSearchPath(List<String> path) {
         var names = new CatalogNamespace(catalog, path, database, builtIns);
         names.past = past;
+        names.builtInFunctions = builtInFunctions();
         names.isOfPresent = isOfPresent;
         return names;
     }
@@ -125,7 +129,14 @@ public final class CatalogNamespace implements Namespace {
     }
 
     CatalogRoutines allRoutines() {
-        return new CatalogRoutines(catalog, builtIns.functions(), isOfPresent);
+        return new CatalogRoutines(catalog, builtInFunctions(), isOfPresent);
+    }
+
+    /// With those of the installed extensions.
+    public FunctionCatalog builtInFunctions() {
+        if (builtInFunctions == null)
+            builtInFunctions = ExtensionMembers.addedTo(builtIns.functions(), catalog);
+        return builtInFunctions;
     }
 
     public CatalogNamespace readThrough(SqlTransaction earlier) {
@@ -308,6 +319,10 @@ public final class CatalogNamespace implements Namespace {
 
     @Override
     public Optional<SqlType> typeBeforeBuiltIns(String name) {
+        if (!isForStoredText
+                && !searchPath.contains(SYSTEM_SCHEMA)
+                && TypeNames.find(name).filter(type -> type.kind().isLaterBuiltIn()).isPresent())
+            return type(null, name).filter(type -> type.relationOid() == 0);
         if (isForStoredText || searchPath.indexOf(SYSTEM_SCHEMA) <= 0) return Optional.empty();
         return visible.beforeBuiltIns().searchPath().stream()
                 .flatMap(schema -> type(schema, name).stream())

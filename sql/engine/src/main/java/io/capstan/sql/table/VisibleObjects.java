@@ -112,7 +112,9 @@ record VisibleObjects(
                             .isPresent();
             case CollationDefinition _ ->
                     BuiltInCollation.find(each -> each.name().equals(object.name())).isPresent();
-            default -> !builtIns.overloads(object.name()).isEmpty();
+            default ->
+                    builtIns.overloads(object.name()).stream()
+                            .anyMatch(each -> each.extension() == null);
         };
     }
 

@@ -15,6 +15,7 @@ import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -187,6 +188,10 @@ record CompositeBinder(ExpressionBinder binder) {
         if (container.type().is(SqlType.JSONB)) {
             return jsonPath(container, steps);
         }
+        if (isHstore(container.type())) {
+            return binder.coercions()
+                    .operator(FunctionCatalog.builtIn("->"), container, hstoreKey(steps));
+        }
         if (container.type().is(SqlType.NAME)
                 && steps.size() == 1
                 && last instanceof Expr.Subscript step) {
@@ -208,6 +213,7 @@ record CompositeBinder(ExpressionBinder binder) {
         SqlType type = value.type();
         return type.hasElements()
                         || type.is(SqlType.JSONB)
+                        || isHstore(type)
                         || type.is(SqlType.NAME)
                         || ShapePart.exists(type)
                 ? value
@@ -260,6 +266,19 @@ record CompositeBinder(ExpressionBinder binder) {
                                         SqlState.DATATYPE_MISMATCH,
                                         "array subscript must have type integer")
                                 .at(operand.position()));
+    }
+
+    static boolean isHstore(SqlType type) {
+        return type.kind() == TypeKind.HSTORE && !type.isArray();
+    }
+
+    Operand hstoreKey(List<Expr> steps) {
+        if (steps.size() != 1 || !(steps.getFirst() instanceof Expr.Subscript step))
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED, "hstore allows only one subscript")
+                    .at(steps.getFirst().position());
+        Operand key = binder.operand(step.index());
+        return key.with(binder.coercions().argumentOf("a subscript", key, SqlType.TEXT));
     }
 
     private Expression jsonPath(Operand container, List<Expr> steps) {

@@ -8,6 +8,7 @@ import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.QueryText;
+import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
@@ -103,6 +104,18 @@ public final class ExplicitViewText {
         } catch (SqlException _) {
             state.checkInterrupt();
             return false;
+        }
+    }
+
+    /// The columns of the view's query; none if it cannot be read any more.
+    public static List<OutputColumn> columns(View view, Namespace reader) {
+        Namespace names = reader.forView(view);
+        BindingState state = newState(names);
+        try {
+            return NamedValue.describe(bind(view, view.query(), state, names).columns());
+        } catch (SqlException _) {
+            state.checkInterrupt();
+            return List.of();
         }
     }
 

@@ -2,6 +2,7 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.binder.PrintedExpression.Shape;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expressions;
@@ -436,7 +437,8 @@ final class ExpressionPrinter {
             boolean isKey =
                     isUntyped(subscript.index())
                             && meaning.values.containsKey(expr)
-                            && type(expr).is(SqlType.JSONB);
+                            && (type(expr).is(SqlType.JSONB)
+                                    || meaning.values.get(expr) instanceof Call);
             enclosed(
                             "[",
                             List.of(

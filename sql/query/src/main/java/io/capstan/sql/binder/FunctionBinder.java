@@ -127,6 +127,9 @@ record FunctionBinder(ExpressionBinder binder) {
         String name =
                 schema == null
                                 || FUNCTION_SCHEMAS.contains(schema)
+                                || !functions()
+                                        .extensionsOffering(schema, call.name().name())
+                                        .isEmpty()
                                 || (candidates.isEmpty() && Extension.anyOffers(call.name().name()))
                         ? call.name().name()
                         : call.name().toString();
@@ -154,6 +157,7 @@ record FunctionBinder(ExpressionBinder binder) {
                                 ? routine.function()
                                 : builtIn(name, Operand.types(operands), routines.passesArray()));
         checkSyntax(call, function.kind());
+        if (routine == null) binder.state().typeUses.noteCall(function);
         binder.state()
                 .viewText(binder.scope())
                 .ifPresent(text ->
@@ -198,7 +202,7 @@ record FunctionBinder(ExpressionBinder binder) {
     private Optional<Expression> asCast(String name, List<Operand> operands) {
         if (operands.size() != 1
                 || (functions().kindOf(name).isPresent()
-                        && (TypeNames.find(name).isEmpty()
+                        && (TypeNames.find(name).or(() -> TypeNames.ofExtension(name)).isEmpty()
                                 || functions().find(name, Operand.types(operands)).isPresent()))) {
             return Optional.empty();
         }

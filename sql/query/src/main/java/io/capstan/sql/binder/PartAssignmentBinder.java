@@ -57,7 +57,9 @@ record PartAssignmentBinder(ExpressionBinder binder, Name column, Operand value)
                         ? field(whole, name, access, steps.subList(1, steps.size()))
                         : whole.type().is(SqlType.JSONB)
                                 ? json(whole, name, steps)
-                                : subscripts(whole, name, steps);
+                                : CompositeBinder.isHstore(whole.type())
+                                        ? pair(whole, steps)
+                                        : subscripts(whole, name, steps);
         binder.state().ascend(1);
         return repeated.around(assigned);
     }
@@ -114,6 +116,16 @@ record PartAssignmentBinder(ExpressionBinder binder, Name column, Operand value)
         return addressed instanceof Composite.Slice slice
                 ? new SliceAssignment(slice, part)
                 : new ElementAssignment(array, ((Composite.Element) addressed).subscripts(), part);
+    }
+
+    private Expression pair(Expression hstore, List<Expr> steps) {
+        Expression text = checked(binder.coercions(), value.value(), SqlType.TEXT);
+        return binder.coercions()
+                .function(
+                        "hstore_assign",
+                        value.with(hstore),
+                        new CompositeBinder(binder).hstoreKey(steps),
+                        value.with(text));
     }
 
     private Expression json(Expression document, String name, List<Expr> steps) {

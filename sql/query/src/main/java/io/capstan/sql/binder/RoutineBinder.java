@@ -87,7 +87,7 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
         String noun = wantsProcedure ? "procedure" : "function";
         RoutineMatch match =
                 RoutineMatch.best(
-                                withoutHidden(builtIn),
+                                withoutHidden(builtIn, candidates),
                                 candidates,
                                 shape(),
                                 Operand.types(operands),
@@ -127,7 +127,11 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
         return new Bound(match, function, arguments);
     }
 
-    private List<FunctionDefinition> withoutHidden(List<FunctionDefinition> builtIn) {
+    /// Any routine of a user hides that of an extension.
+    private List<FunctionDefinition> withoutHidden(
+            List<FunctionDefinition> builtIn, List<List<UserRoutine>> candidates) {
+        if (!builtIn.isEmpty() && builtIn.getFirst().extension() != null)
+            return RoutineMatch.notHiddenBy(candidates, builtIn, shape());
         return call.name().schema() != null
                 ? builtIn
                 : RoutineMatch.notHiddenBy(

@@ -45,7 +45,7 @@ public final class TypeResolver {
     }
 
     public static SqlType resolve(TypeName type) {
-        QualifiedName name = type.name();
+        QualifiedName name = withoutStandardDomain(type.name());
         boolean builtIn = name.schema() == null || name.schema().equals("pg_catalog");
         try {
             return TypeNames.resolve(
@@ -101,5 +101,18 @@ public final class TypeResolver {
             modifiers.addFirst(IntervalFields.ALL.mask());
         }
         return modifiers;
+    }
+
+    /// The views of `information_schema` have the base types of its domains, and so do casts to
+    /// them.
+    private static QualifiedName withoutStandardDomain(QualifiedName name) {
+        if (!"information_schema".equals(name.schema())) return name;
+        return switch (name.name()) {
+            case "sql_identifier" -> QualifiedName.builtIn("name", name.position());
+            case "character_data", "yes_or_no" -> QualifiedName.builtIn("varchar", name.position());
+            case "cardinal_number" -> QualifiedName.builtIn("int4", name.position());
+            case "time_stamp" -> QualifiedName.builtIn("timestamptz", name.position());
+            default -> name;
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.schema.SqlCatalog;
@@ -95,6 +96,8 @@ public final class TypeUses {
     }
 
     void noteCall(ResolvedCall call) {
+        FunctionDefinition.Owner extension = call.definition().extension();
+        if (extension != null) noteNamedObject(extension.oid());
         if (viewDepth > 0 || !(call.definition().body() instanceof UserRoutine.Body body)) return;
         callees.add(body.identity().oid());
         noteObject(body.identity().oid());

@@ -91,7 +91,7 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
                             .orElseGet(this::plainSql);
             case OPERATOR ->
                     "("
-                            + (operands.size() == 1 ? name + " " : "")
+                            + (operands.size() == 1 ? function.operatorSql() + " " : "")
                             + Expressions.sql(operands, " " + function.operatorSql() + " ")
                             + ")";
             case KEYWORD -> name.toUpperCase(Locale.ROOT);

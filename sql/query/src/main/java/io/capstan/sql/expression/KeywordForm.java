@@ -38,6 +38,11 @@ public record KeywordForm(String pattern) {
                     case "is_normalized/1" -> "(#0 IS NORMALIZED)";
                     case "is_normalized/2" ->
                             withNormalForm("(#0 IS ? NORMALIZED)", literal.apply(1));
+                    case "xml_is_document/1" -> "(#0 IS DOCUMENT)";
+                    case "xmlparse/2" ->
+                            withXmlForm("XMLPARSE(? #0 STRIP WHITESPACE)", literal.apply(1));
+                    case "xmlserialize/2" ->
+                            withXmlForm("XMLSERIALIZE(? #0 AS text)", literal.apply(1));
                     case "btrim/1" -> "TRIM(BOTH FROM #0)";
                     case "btrim/2" -> "TRIM(BOTH #1 FROM #0)";
                     case "ltrim/1" -> "TRIM(LEADING FROM #0)";
@@ -47,6 +52,10 @@ public record KeywordForm(String pattern) {
                     default -> "";
                 };
         return pattern.isEmpty() ? Optional.empty() : Optional.of(new KeywordForm(pattern));
+    }
+
+    private static String withXmlForm(String pattern, String form) {
+        return form.matches("DOCUMENT|CONTENT") ? pattern.replace("?", form) : "";
     }
 
     private static String withNormalForm(String pattern, String form) {

@@ -8,6 +8,7 @@ import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.inverted.InvertedPart;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -103,7 +104,10 @@ record InvertedMatch(IndexProbe probe, List<Conjunct> matched) {
                             ? probe
                             : probe(
                                     call.operands().getLast(),
-                                    commuted(operator),
+                                    call.operands().getLast().type().kind() == TypeKind.LTREE
+                                                    && List.of("~", "?", "@").contains(operator)
+                                            ? operator
+                                            : commuted(operator),
                                     call.operands().getFirst(),
                                     false,
                                     condition);

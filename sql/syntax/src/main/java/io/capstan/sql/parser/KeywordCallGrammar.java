@@ -59,6 +59,8 @@ final class KeywordCallGrammar {
                             ExpressionGrammar.Context.GENERAL,
                             KeywordCallGrammar::overlayArguments);
             case "trim" -> trim(in);
+            case "xmlparse" -> call(in, KeywordCallGrammar::xmlParseArguments);
+            case "xmlserialize" -> xmlSerialize(in);
             case "grouping" -> GroupByGrammar.groupingCall(in);
             case "normalize" ->
                     call(
@@ -74,10 +76,8 @@ final class KeywordCallGrammar {
                     "xmlelement",
                     "xmlexists",
                     "xmlforest",
-                    "xmlparse",
                     "xmlpi",
                     "xmlroot",
-                    "xmlserialize",
                     "xmltable" ->
                     throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
             default -> null;
@@ -89,6 +89,35 @@ final class KeywordCallGrammar {
         List<Expr> arguments = in.at("normalized") ? List.of(text) : List.of(text, normalForm(in));
         in.expect("normalized");
         return CallGrammar.builtIn("is_normalized", position, arguments);
+    }
+
+    private static List<Expr> xmlArguments(Tokens in) {
+        int position = in.position();
+        String form = in.expectAny("document", "content").toUpperCase(Locale.ROOT);
+        return List.of(expression(in), new Expr.StringLiteral(form, position));
+    }
+
+    /// As in PostgreSQL, white space stays in either case.
+    private static List<Expr> xmlParseArguments(Tokens in) {
+        List<Expr> arguments = xmlArguments(in);
+        if (in.acceptAny("preserve", "strip")) in.expect("whitespace");
+        return arguments;
+    }
+
+    private static Expr xmlSerialize(Tokens in) {
+        int position = in.next().position();
+        return in.parenthesized(_ -> {
+            Expr text = CallGrammar.builtIn("xmlserialize", position, xmlArguments(in));
+            in.expect("as");
+            TypeName type = TypeGrammar.type(in);
+            // A cast would cut a longer text silently.
+            if (!type.name().name().matches("text|varchar")
+                    || type.array()
+                    || !type.modifiers().isEmpty())
+                throw in.unsupported(
+                        "XMLSERIALIZE to a type other than text, or varchar without a length");
+            return type.name().name().equals("text") ? text : new Expr.Cast(text, type, position);
+        });
     }
 
     private static Expr normalForm(Tokens in) {

@@ -58,6 +58,25 @@ final class Lexer {
         };
     }
 
+    /// See [Parser#withEscapeStrings].
+    String withEscapeStrings() {
+        var result = new StringBuilder();
+        int copied = 0;
+        do {
+            skipBlanksAndComments();
+            while (source.at("'")) {
+                int quote = source.index();
+                var _ = QuotedText.escapeString(source, quote);
+                if (source.since(quote).contains("\\")) {
+                    result.append(text, copied, quote).append(" E");
+                    copied = quote;
+                }
+                skipBlanksAndComments();
+            }
+        } while (next().kind() != Kind.END);
+        return result.append(text, copied, text.length()).toString();
+    }
+
     private void skipBlanksAndComments() {
         source.skipBlanks();
         while (source.at("/*")) {

@@ -52,6 +52,11 @@ public final class Parser {
         return Collections.unmodifiableList(statements);
     }
 
+    /// What the text means while `standard_conforming_strings` is off: `'a\n'` becomes `E'a\n'`.
+    public static String withEscapeStrings(String text) {
+        return new Lexer(text, _ -> {}).withEscapeStrings();
+    }
+
     /// How many tokens [#parse] will read at most. Fails if they are too many.
     public static int countTokens(String text) {
         var lexer = new Lexer(text, _ -> {});

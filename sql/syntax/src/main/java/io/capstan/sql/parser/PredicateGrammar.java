@@ -23,7 +23,10 @@ final class PredicateGrammar {
                     negated,
                     position);
         }
-        in.refuseAny("IS", "document");
+        if (in.accept("document")) {
+            Expr test = CallGrammar.builtIn("xml_is_document", position, left);
+            return negated ? new Expr.Not(test, position) : test;
+        }
         if (in.atAny("normalized", "nfc", "nfd", "nfkc", "nfkd")) {
             Expr test = KeywordCallGrammar.isNormalized(in, left, position);
             return negated ? new Expr.Not(test, position) : test;

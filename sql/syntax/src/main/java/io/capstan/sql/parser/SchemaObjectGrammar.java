@@ -41,8 +41,18 @@ final class SchemaObjectGrammar {
             case "text" -> orReplace ? null : SearchGrammar.create(in);
 
             // Others
+            case "procedural", "language" -> language(in, orReplace);
             default -> null;
         };
+    }
+
+    /// Dumps of PostgreSQL 9.0 and before create PL/pgSQL, which has been an extension since.
+    private static Statement language(Tokens in, boolean orReplace) {
+        in.accept("procedural");
+        in.expect("language");
+        if (!NameGrammar.name(in).equals("plpgsql") || !in.atStatementEnd())
+            throw in.unsupported("CREATE LANGUAGE");
+        return new ObjectDdl.CreateExtension("plpgsql", orReplace, null, null);
     }
 
     /// After `CREATE EXTENSION`.

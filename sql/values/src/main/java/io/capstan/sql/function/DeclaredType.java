@@ -4,7 +4,6 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.TypeNames;
 import io.capstan.sql.type.UserType;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
@@ -57,9 +56,9 @@ public sealed interface DeclaredType {
 
     static DeclaredType parse(String name) {
         if (name.startsWith("any")) return Polymorphic.valueOf(name.toUpperCase(Locale.ROOT));
-        if (name.equals("citext")) return new Concrete(SqlType.of(TypeKind.CITEXT));
-        return new Concrete(
-                TypeNames.resolve(name.replace("[]", ""), List.of(), name.endsWith("[]")));
+        String base = name.replace("[]", "");
+        SqlType type = TypeNames.find(base).or(() -> TypeNames.ofExtension(base)).orElseThrow();
+        return new Concrete(name.endsWith("[]") ? type.array() : type);
     }
 
     /// For oids and messages. No value has a polymorphic type.

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// An immutable set of functions and operators. Its errors have no position; the binder adds it.
 public final class FunctionCatalog {
@@ -58,6 +59,15 @@ public final class FunctionCatalog {
 
     public static String withoutSchema(String symbol) {
         return symbol.substring(symbol.lastIndexOf('.') + 1);
+    }
+
+    /// The extensions in the schema that have a function or an operator of this name.
+    public List<FunctionDefinition.Owner> extensionsOffering(@Nullable String schema, String name) {
+        return overloads(name).stream()
+                .flatMap(each -> Stream.ofNullable(each.extension()))
+                .filter(owner -> owner.schema().equals(schema))
+                .distinct()
+                .toList();
     }
 
     public List<FunctionDefinition> definitions() {

@@ -3,6 +3,8 @@ package io.capstan.sql.function;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// One overload of a function or an operator. A strict one is not run if an argument is NULL.
 ///
@@ -15,11 +17,15 @@ public record FunctionDefinition(
         boolean isStrict,
         FunctionBody body,
         boolean isBatchable,
-        boolean isReplayable) {
+        boolean isReplayable,
+        @Nullable Owner extension) {
+    /// The extension that has added a function to its database.
+    public record Owner(int oid, int schemaOid, String schema) {}
+
     /// Unless it says so, a function is not replayable, and a volatile one is not batchable.
     public FunctionDefinition(
             Signature signature, Volatility volatility, boolean isStrict, FunctionBody body) {
-        this(signature, volatility, isStrict, body, volatility != Volatility.VOLATILE, false);
+        this(signature, volatility, isStrict, body, volatility != Volatility.VOLATILE, false, null);
     }
 
     public String name() {
@@ -27,21 +33,36 @@ public record FunctionDefinition(
     }
 
     public FunctionDefinition with(Signature other) {
-        return new FunctionDefinition(other, volatility, isStrict, body, isBatchable, isReplayable);
+        return new FunctionDefinition(
+                other, volatility, isStrict, body, isBatchable, isReplayable, extension);
     }
 
     /// The other body must do the same kind of work.
     FunctionDefinition with(FunctionBody other) {
         return new FunctionDefinition(
-                signature, volatility, isStrict, other, isBatchable, isReplayable);
+                signature, volatility, isStrict, other, isBatchable, isReplayable, extension);
     }
 
     FunctionDefinition asBatchable() {
-        return new FunctionDefinition(signature, volatility, isStrict, body, true, isReplayable);
+        return new FunctionDefinition(
+                signature, volatility, isStrict, body, true, isReplayable, extension);
     }
 
     FunctionDefinition asReplayable() {
-        return new FunctionDefinition(signature, volatility, isStrict, body, isBatchable, true);
+        return new FunctionDefinition(
+                signature, volatility, isStrict, body, isBatchable, true, extension);
+    }
+
+    /// `types` gives the extension's types the oids that they have in its database.
+    public FunctionDefinition ownedBy(Owner owner, UnaryOperator<SqlType> types) {
+        return new FunctionDefinition(
+                signature.mapTypes(types),
+                volatility,
+                isStrict,
+                body,
+                isBatchable,
+                isReplayable,
+                owner);
     }
 
     /// The call with arguments of these types, if they fit.

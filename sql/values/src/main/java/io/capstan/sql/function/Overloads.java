@@ -38,6 +38,8 @@ final class Overloads {
         for (FunctionDefinition each : ambiguous) {
             boolean wasChosen =
                     switch (each.name()) {
+                        case "pg_size_pretty" -> isExact(each.signature(), List.of(SqlType.INT8));
+                        case "age" -> isExact(each.signature(), List.of(SqlType.TIMESTAMPTZ));
                         case "trunc" -> isExact(each.signature(), List.of(SqlType.FLOAT8));
                         case "?|" ->
                                 isExact(

@@ -97,6 +97,8 @@ public record ResolvedCall(
     /// In PostgreSQL the functions of `citext` are in its schema. A dump that left the schema out
     /// would silently get those of `text`.
     public String extensionPrefix() {
+        if (definition.extension() != null)
+            return Identifiers.quote(definition.extension().schema()) + ".";
         UserType type = argumentTypes.isEmpty() ? null : argumentTypes.getFirst().definition();
         boolean ofCitext =
                 type != null

@@ -1,7 +1,9 @@
 package io.capstan.sql.function;
 
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// The name, parameters and result of a function. It is written with the names of `pg_type`:
 ///
@@ -43,6 +45,16 @@ public record Signature(
                 parameters.size(),
                 false,
                 List.of(new Part("", result)));
+    }
+
+    Signature mapTypes(UnaryOperator<SqlType> change) {
+        UnaryOperator<Part> changed = part -> new Part(part.name(), part.type().map(change));
+        return new Signature(
+                name,
+                parameters.stream().map(changed).toList(),
+                requiredCount,
+                isVariadic,
+                results.stream().map(changed).toList());
     }
 
     public boolean accepts(int argumentCount) {

@@ -41,6 +41,8 @@ final class TypeBinding {
             DeclaredType parameter = signature.parameter(i);
             types.add(
                     parameter == DeclaredType.Polymorphic.ANY
+                                    || (definition.extension() != null
+                                            && arguments.get(i).is(SqlType.RECORD))
                             ? arguments.get(i)
                             : binding.concrete(parameter));
         }

@@ -10,12 +10,12 @@ final class UnsupportedFunctions {
             Pattern.compile(
                     String.join(
                             "|",
-                            "xml\\w+|xpath\\w*",
+                            "xml(?!_is_|parse|serialize)\\w+|xpath\\w*",
                             "lo_(im|ex)port",
                             "to_ascii",
                             "\\w+_to_xml\\w*",
                             "txid_\\w+|pg_current_snapshot|pg_xact_\\w+",
-                            "pg_\\w*(wal|replication|logical)_\\w+",
+                            "pg_\\w*(wal|replication|logical)(_\\w+)?",
                             "gin_clean_pending_list|brin_(de)?summarize_\\w+"));
 
     private UnsupportedFunctions() {}

@@ -48,6 +48,8 @@ public final class Casts {
             Conversion element = conversion(from.element(), to.element());
             return element == null ? null : element.forElements();
         }
+        if (to.kind() == TypeKind.HSTORE && from.is(SqlType.TEXT.array()))
+            return Conversion.immutable(EXPLICIT, array -> Hstore.of((ArrayValue) array));
         Conversion own = TypeHandlers.conversion(from, to);
         if (own != null) return own;
         if (from.is(SqlType.RECORD) && from.definition() == null && to.is(SqlType.RECORD))

@@ -85,11 +85,13 @@ final class NumberCasts {
         if (to == TypeKind.INT8) return Conversion.relabel(ASSIGNMENT);
         if (to == TypeKind.INT4)
             return Conversion.immutable(ASSIGNMENT, value -> (long) ((Long) value).intValue());
-        boolean namesFunction =
-                (from == TypeKind.REGPROC && to == TypeKind.REGPROCEDURE)
+        boolean namesSameObject =
+                (from == TypeKind.REGOPER && to == TypeKind.REGOPERATOR)
+                        || (from == TypeKind.REGOPERATOR && to == TypeKind.REGOPER)
+                        || (from == TypeKind.REGPROC && to == TypeKind.REGPROCEDURE)
                         || (from == TypeKind.REGPROCEDURE && to == TypeKind.REGPROC);
         return to == TypeKind.OID
-                        || namesFunction
+                        || namesSameObject
                         || (from == TypeKind.OID && to.isObjectReference())
                 ? Conversion.relabel(IMPLICIT)
                 : null;

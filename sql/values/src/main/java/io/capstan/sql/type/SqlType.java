@@ -69,7 +69,13 @@ public record SqlType(
     public static final SqlType VOID = of(TypeKind.VOID);
     public static final SqlType UNKNOWN = of(TypeKind.UNKNOWN);
 
-    private static final SqlType ANY_ENUM = of(TypeKind.ENUM);
+    /// What [#withoutDefinition] gives besides the built-in types.
+    private static final List<SqlType> UNDEFINED =
+            Arrays.stream(TypeKind.values())
+                    .filter(kind ->
+                            kind == TypeKind.ENUM || (kind.isOfExtension() && kind.hasHandler()))
+                    .flatMap(kind -> Stream.of(of(kind), of(kind).array()))
+                    .toList();
 
     private static final List<SqlType> ALL =
             Arrays.stream(TypeKind.values())
@@ -151,7 +157,7 @@ public record SqlType(
         for (SqlType type : ALL) {
             if (type.oid() == oid) return Optional.of(type);
         }
-        return Stream.of(ANY_ENUM, ANY_ENUM.array()).filter(type -> type.oid() == oid).findFirst();
+        return UNDEFINED.stream().filter(type -> type.oid() == oid).findFirst();
     }
 
     /// Every composite type is `record`, but not the other way round.
@@ -160,7 +166,7 @@ public record SqlType(
         if (kind == TypeKind.ARRAY_DOMAIN)
             return element().is(other.element()) && scalar().element().is(other.scalar().element());
         return other.definition == null
-                || kind == TypeKind.CITEXT
+                || kind.isOfExtension()
                 || other.definition.equals(definition);
     }
 

@@ -60,6 +60,8 @@ public final class TextFormat {
                     REGTYPE,
                     REGPROC,
                     REGPROCEDURE,
+                    REGOPER,
+                    REGOPERATOR,
                     REGNAMESPACE,
                     REGCONFIG,
                     REGDICTIONARY,
@@ -136,6 +138,8 @@ public final class TextFormat {
                     REGTYPE,
                     REGPROC,
                     REGPROCEDURE,
+                    REGOPER,
+                    REGOPERATOR,
                     REGNAMESPACE,
                     REGCONFIG,
                     REGDICTIONARY,
@@ -203,7 +207,7 @@ public final class TextFormat {
     }
 
     private static String objectName(TypeKind kind, long oid, TypeContext context) {
-        if (oid == 0) return "-";
+        if (oid == 0) return kind == TypeKind.REGOPER || kind == TypeKind.REGOPERATOR ? "0" : "-";
         if (kind != TypeKind.REGTYPE) return context.objectName(kind, oid);
         return SqlType.byOid(oid)
                 .map(SqlType::displayName)
@@ -211,7 +215,7 @@ public final class TextFormat {
     }
 
     private static long objectId(TypeKind kind, String name, TypeContext context) {
-        if (name.equals("-")) return 0;
+        if (name.equals("-") && kind != TypeKind.REGOPER) return 0;
         if (name.matches("\\d+")) return Integers.parseOid(name);
         if (kind != TypeKind.REGTYPE) return context.objectId(kind, name);
         try {

@@ -35,6 +35,8 @@ public enum TypeKind {
     JSON(114, 199, "json", -1, 'U', Representation.STRING),
     JSONB(3802, 3807, "jsonb", -1, 'U', Representation.JSON),
     JSONPATH(4072, 4073, "jsonpath", -1, 'U', new JsonPathType()),
+    XML(142, 143, "xml", -1, 'U', new XmlType()),
+
     MONEY(790, 791, "money", 8, 'N', new MoneyType()),
     POINT(600, 1017, "point", 16, 'G', new ShapeType<>(Point.class)),
     LINE(628, 629, "line", 24, 'G', new ShapeType<>(Line.class)),
@@ -64,6 +66,7 @@ public enum TypeKind {
     MACADDR8(774, 775, "macaddr8", 8, 'U', new MacAddressType(8)),
     TSVECTOR(3614, 3643, "tsvector", -1, 'U', new TsVectorType()),
     TSQUERY(3615, 3645, "tsquery", -1, 'U', new TsQueryType()),
+    PG_LSN(3220, 3221, "pg_lsn", 8, 'U', new LsnType()),
     OID(26, 1028, "oid", 4, 'N', Representation.LONG),
     TID(27, 1010, "tid", 6, 'U', Representation.BYTES),
     XID(28, 1011, "xid", 4, 'U', Representation.LONG),
@@ -71,6 +74,8 @@ public enum TypeKind {
     REGTYPE(2206, 2211, "regtype", 4, 'N', Representation.LONG),
     REGPROC(24, 1008, "regproc", 4, 'N', Representation.LONG),
     REGPROCEDURE(2202, 2207, "regprocedure", 4, 'N', Representation.LONG),
+    REGOPER(2203, 2208, "regoper", 4, 'N', Representation.LONG),
+    REGOPERATOR(2204, 2209, "regoperator", 4, 'N', Representation.LONG),
     REGNAMESPACE(4089, 4090, "regnamespace", 4, 'N', Representation.LONG),
     REGCONFIG(3734, 3735, "regconfig", 4, 'N', Representation.LONG),
     REGDICTIONARY(3769, 3770, "regdictionary", 4, 'N', Representation.LONG),
@@ -88,8 +93,19 @@ public enum TypeKind {
     /// Any enum. Only shards and statistics use these oids, for values without their labels.
     ENUM(3500, 3499, "anyenum", 4, 'E', Representation.BYTES),
 
-    /// The type of the extension, which gives it its oids.
+    /// The types of extensions, which give them their oids. These here are for readers without a
+    /// catalog.
     CITEXT(16_382, 16_383, "citext", -1, 'S', Representation.COLLATED),
+    HSTORE(16_380, 16_381, "hstore", -1, 'U', new HstoreType()),
+    LTREE(16_378, 16_379, "ltree", -1, 'U', new LabelType<>(LabelPath.class, LabelPath::parse)),
+    LQUERY(16_376, 16_377, "lquery", -1, 'U', new LabelType<>(PathPattern.class, PathPattern::new)),
+    LTXTQUERY(
+            16_374,
+            16_375,
+            "ltxtquery",
+            -1,
+            'U',
+            new LabelType<>(LabelQuery.class, LabelQuery::new)),
 
     /// Any domain over an array. It is no array type itself, because there are arrays of it.
     ARRAY_DOMAIN(2277, 2276, "anyarray", -1, 'A', Representation.ARRAY);
@@ -157,7 +173,20 @@ public enum TypeKind {
 
     /// Whether the catalog defines the types of this kind.
     boolean isOfUserTypes() {
-        return this == ENUM || this == CITEXT || this == ARRAY_DOMAIN;
+        return this == ENUM || isOfExtension() || this == ARRAY_DOMAIN;
+    }
+
+    public boolean isOfExtension() {
+        return this == CITEXT
+                || this == HSTORE
+                || this == LTREE
+                || this == LQUERY
+                || this == LTXTQUERY;
+    }
+
+    /// Whether it is built in since cluster version 14. A user's type may have had its name before.
+    public boolean isLaterBuiltIn() {
+        return this == XML || this == PG_LSN || this == REGOPER || this == REGOPERATOR;
     }
 
     /// What stands between the elements in the text of an array.
@@ -175,6 +204,8 @@ public enum TypeKind {
                 || this == REGTYPE
                 || this == REGPROC
                 || this == REGPROCEDURE
+                || this == REGOPER
+                || this == REGOPERATOR
                 || this == REGNAMESPACE
                 || this == REGCONFIG
                 || this == REGDICTIONARY

@@ -14,9 +14,7 @@ import java.util.regex.Pattern;
 /// Finds types by name.
 public final class TypeNames {
     /// Types of PostgreSQL that are refused as unsupported rather than unknown.
-    private static final Pattern UNSUPPORTED =
-            Pattern.compile(
-                    "xml" + "|pg_lsn|tid|cid|xid8|refcursor" + "|reg(oper|operator|collation)");
+    private static final Pattern UNSUPPORTED = Pattern.compile("cid|xid8|regcollation");
 
     private static final int MAX_SPELLING_LENGTH = 200;
     private static final Pattern MODIFIERS =
@@ -33,6 +31,14 @@ public final class TypeNames {
                 return Optional.of(type);
         }
         return Optional.empty();
+    }
+
+    /// The type of an extension, without the oid that it has in a database.
+    public static Optional<SqlType> ofExtension(String name) {
+        return Arrays.stream(TypeKind.values())
+                .filter(kind -> kind.isOfExtension() && kind.typeName.equals(name))
+                .findFirst()
+                .map(SqlType::of);
     }
 
     public static SqlType resolve(String name, List<Integer> modifiers, boolean array) {

@@ -24,6 +24,13 @@ final class StoredHandlersTest {
                     int4range      | empty         | 01 00 | 17 00 00
                     int4range      | [1,)          | 01 02 018101 02 03 00 | 17 00 01 0201 01 00 00
                     datemultirange | {(,2000-01-03)} | 01 01 02 018102 01 00 | ba08 00 01 00 00 0202 00
+                    xml            | <a/>          | | 3c612f3e
+                    pg_lsn         | 1/A           | 01 000000010000000a | 000000010000000a
+                    hstore         | b=>NULL,a=>c  | 01 61636200 00000002 00000002 00000002 00000002 00000001 \
+                    | 00000002 00000001 61 00000001 63 00000001 62 ffffffff
+                    ltree          | a.bc          | 01 6100 626300 00 | 612e6263
+                    lquery         | a.*           | | 612e2a
+                    ltxtquery      | a&b           | | 6120262062
                     jsonpath       | $.a           | | 01 242e226122
                     point          | (1,-2)        | | 3ff0000000000000 c000000000000000
                     line           | {1,2,0}       | | 3ff0000000000000 4000000000000000 0000000000000000
@@ -34,7 +41,7 @@ final class StoredHandlersTest {
                     polygon        | ((1,2))       | | 01 00000001 3ff0000000000000 4000000000000000
                     """)
     void storedBytesNeverChange(String typeName, String text, String key, String stored) {
-        SqlType type = TypeNames.parse(typeName);
+        SqlType type = TypeNames.ofExtension(typeName).orElseGet(() -> TypeNames.parse(typeName));
         Object value = Samples.parse(type, text);
         String actualKey = type.isComparable() ? KeyEncoding.encode(type, value).hex() : "";
         assertThat(actualKey + " " + TypeHandlers.store(type, value).hex())

@@ -22,7 +22,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.capstan.core.planted.PlantedViolations;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
+import java.io.Reader;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.text.Normalizer;
@@ -250,7 +253,8 @@ class ArchitectureTest {
 
     /// Their results depend only on their input.
     private static final DescribedPredicate<JavaClass> DETERMINISTIC_LIBRARIES =
-            resideInAnyPackage("tools.jackson.core..", "com.ibm.icu..");
+            resideInAnyPackage(
+                    "tools.jackson.core..", "com.ibm.icu..", "javax.xml.parsers", "org.xml.sax..");
 
     private static final DescribedPredicate<JavaClass> ALLOWED_TYPES =
             resideInAnyPackage(
@@ -270,6 +274,9 @@ class ArchitectureTest {
                     .or(
                             belongToAnyOf(
                                     Normalizer.class,
+                                    StringReader.class,
+                                    Reader.class,
+                                    IOException.class,
                                     StringWriter.class,
                                     Writer.class,
                                     ByteArrayOutputStream.class,

@@ -122,7 +122,7 @@ abstract class MigrationCases {
                 CREATE TABLE bad_nothing (id int PRIMARY KEY);
                 ALTER TABLE bad_nothing REPLICA IDENTITY NOTHING;
                 CREATE UNLOGGED TABLE bad_unlogged (id int PRIMARY KEY);
-                CREATE TABLE bad_type (id int PRIMARY KEY, page xml);
+                CREATE TABLE bad_type (id int PRIMARY KEY, page xid8);
                 CREATE TABLE bad_row (id int PRIMARY KEY, body text);
                 INSERT INTO bad_row VALUES (1, repeat('x', 2000000))
                 """);

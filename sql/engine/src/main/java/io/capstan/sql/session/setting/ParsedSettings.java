@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record ParsedSettings(
         ZoneId timeZone,
         TextStyle style,
+        boolean hasStandardStrings,
         String user,
         List<String> searchPath,
         @Nullable LevelChoice level,
@@ -44,6 +45,7 @@ public record ParsedSettings(
         return new ParsedSettings(
                 TimeZones.parse(values.apply(Setting.TIME_ZONE)),
                 style(values),
+                values.apply(Setting.STANDARD_STRINGS).equals("on"),
                 user,
                 schemas(values.apply(Setting.SEARCH_PATH), user),
                 SettingType.level(values.apply(Setting.CONSISTENCY)).orElse(null),

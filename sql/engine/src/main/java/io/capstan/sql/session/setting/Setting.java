@@ -23,6 +23,11 @@ import java.util.TreeMap;
 public enum Setting implements SettingDefinition {
     APPLICATION_NAME("application_name", "", ANY_TEXT, "The client's name."),
     ARRAY_NULLS("array_nulls", "on", SettingType.FIXED_BOOLEAN, "NULL in an array is a null."),
+    BACKSLASH_QUOTE(
+            "backslash_quote",
+            "safe_encoding",
+            fixed("safe_encoding|on"),
+            "A backslash can escape a quote in every encoding of clients."),
     BYTEA_OUTPUT("bytea_output", "hex", oneOf("escape", "hex"), "How bytea is printed."),
     COMMIT(
             "capstan.commit",
@@ -90,8 +95,8 @@ public enum Setting implements SettingDefinition {
     DEFAULT_DEFERRABLE(
             "default_transaction_deferrable",
             "off",
-            SettingType.FIXED_BOOLEAN,
-            "No transaction is deferrable."),
+            BOOLEAN,
+            "No effect: a snapshot is serializable without waiting."),
     DEFAULT_ISOLATION(
             "default_transaction_isolation",
             "read committed",
@@ -102,7 +107,8 @@ public enum Setting implements SettingDefinition {
             "off",
             BOOLEAN,
             "Whether new transactions are read-only."),
-    ESCAPE_WARNING("escape_string_warning", "on", BOOLEAN, "No effect: strings are standard."),
+    DEFAULT_WITH_OIDS("default_with_oids", "off", SettingType.FIXED_BOOLEAN, "Rows have no oids."),
+    ESCAPE_WARNING("escape_string_warning", "on", BOOLEAN, "No effect: there is no such warning."),
     EXTRA_FLOAT_DIGITS(
             "extra_float_digits",
             "1",
@@ -157,8 +163,20 @@ public enum Setting implements SettingDefinition {
             "-1",
             Amount.LOG_DURATION,
             "Statements that take at least this long are logged; -1 for none."),
+    LOG_STATEMENT(
+            "log_statement",
+            "none",
+            fixed("none"),
+            "Only log_min_duration_statement logs statements."),
+    MAX_CONNECTIONS("max_connections", "1", READ_ONLY, "The most sessions of this node."),
     MAX_IDENTIFIER_LENGTH("max_identifier_length", "63", READ_ONLY, "The most bytes in a name."),
     MAX_INDEX_KEYS("max_index_keys", "32", READ_ONLY, "The most columns in an index."),
+    PORT("port", "0", READ_ONLY, "The SQL port of this node."),
+    QUOTE_ALL_IDENTIFIERS(
+            "quote_all_identifiers",
+            "off",
+            SettingType.FIXED_BOOLEAN,
+            "Definitions quote only the names that need it."),
     REPLICATION_ROLE(
             "session_replication_role",
             "origin",
@@ -175,11 +193,12 @@ public enum Setting implements SettingDefinition {
             "server_version_num", "150000", READ_ONLY, "The same version as a number."),
     SESSION_AUTHORIZATION(
             "session_authorization", "", ANY_TEXT, "The user as whom the session runs."),
+    SSL("ssl", "off", READ_ONLY, "Whether connections use TLS."),
     STANDARD_STRINGS(
             "standard_conforming_strings",
             "on",
-            SettingType.FIXED_BOOLEAN,
-            "A backslash in '...' is an ordinary character."),
+            BOOLEAN,
+            "Whether a backslash in '...' is an ordinary character."),
     STATEMENT_TIMEOUT("statement_timeout", "0", DURATION, "How long a statement may run."),
     TEMP_TABLESPACES("temp_tablespaces", "", fixed(""), "There are no tablespaces."),
     TIME_ZONE(
@@ -190,8 +209,8 @@ public enum Setting implements SettingDefinition {
     TRANSACTION_DEFERRABLE(
             "transaction_deferrable",
             "off",
-            SettingType.FIXED_BOOLEAN,
-            "No transaction is deferrable."),
+            BOOLEAN,
+            "No effect: a snapshot is serializable without waiting."),
     TRANSACTION_ISOLATION(
             "transaction_isolation",
             "read committed",
@@ -199,7 +218,21 @@ public enum Setting implements SettingDefinition {
             "The isolation level of this transaction."),
     TRANSACTION_READ_ONLY(
             "transaction_read_only", "off", BOOLEAN, "Whether this transaction is read-only."),
-    XML_OPTION("xmloption", "content", fixed("content"), "There is no xml type.");
+    TRANSACTION_TIMEOUT(
+            "transaction_timeout",
+            "0",
+            fixed("0"),
+            "Transactions have no time limit. The pg_dump of PostgreSQL 17 sets it."),
+    TRANSFORM_NULL_EQUALS(
+            "transform_null_equals",
+            "off",
+            SettingType.FIXED_BOOLEAN,
+            "A comparison with NULL is NULL."),
+    XML_OPTION(
+            "xmloption",
+            "content",
+            fixed("content"),
+            "An xml value need not have one root element.");
 
     /// The settings whose changes the protocol reports to the client.
     static final List<Setting> REPORTED =
@@ -245,6 +278,7 @@ public enum Setting implements SettingDefinition {
         SortedMap<String, SettingDefinition> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (Setting setting : values()) all.put(setting.sqlName, setting);
         for (TuningSetting setting : TuningSetting.all()) all.put(setting.sqlName(), setting);
+        for (ServerSetting setting : ServerSetting.all()) all.put(setting.sqlName(), setting);
         return Collections.unmodifiableSortedMap(all);
     }
 
@@ -267,7 +301,8 @@ public enum Setting implements SettingDefinition {
         return type;
     }
 
-    boolean isReadOnly() {
+    @Override
+    public boolean isReadOnly() {
         return type.equals(READ_ONLY);
     }
 

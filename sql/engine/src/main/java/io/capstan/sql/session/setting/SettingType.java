@@ -8,7 +8,7 @@ import io.capstan.sql.search.SearchObjects;
 import io.capstan.sql.type.time.TimeZones;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,10 +28,15 @@ interface SettingType {
     SettingType ISOLATION =
             oneOf("serializable", "repeatable read", "read committed", "read uncommitted");
     SettingType ENCODING =
-            (setting, value) ->
-                    value.equalsIgnoreCase("sql_ascii")
-                            ? "SQL_ASCII"
-                            : fixed("'?(utf[-_]?8|unicode)'?").normalize(setting, value);
+            (setting, value) -> {
+                String name =
+                        value.toUpperCase(Locale.ROOT)
+                                .replaceFirst("^ISO[-_]?8859[-_]?(?=[1-4]$)", "LATIN")
+                                .replaceFirst("^WINDOWS-?", "WIN");
+                return name.matches("SQL_ASCII|LATIN[1-579]|WIN125[0-8]|WIN866|KOI8[RU]")
+                        ? name
+                        : fixed("'?(utf[-_]?8|unicode)'?").normalize(setting, value);
+            };
     SettingType MONETARY =
             (setting, value) ->
                     value.matches("(?i)en_us.*")
@@ -78,29 +83,28 @@ interface SettingType {
         };
     }
 
-    static SettingType oneOf(String... choices) {
-        return (setting, value) ->
-                Arrays.stream(choices)
-                        .filter(value::equalsIgnoreCase)
-                        .findFirst()
-                        .orElseThrow(() ->
-                                setting.invalid(value)
-                                        .withHint(
-                                                "Available values: "
-                                                        + String.join(", ", choices)
-                                                        + "."));
+    /// One of some words. If `isSwitch`, on and off also have their usual spellings.
+    record Choice(List<String> words, boolean isSwitch) implements SettingType {
+        @Override
+        public String normalize(SettingDefinition setting, String value) {
+            if (isSwitch && value.matches("(?i)true|false|yes|no|1|0"))
+                return onOrOff(setting, value);
+            return words.stream()
+                    .filter(value::equalsIgnoreCase)
+                    .findFirst()
+                    .orElseThrow(() ->
+                            setting.invalid(value)
+                                    .withHint(
+                                            "Available values: " + String.join(", ", words) + "."));
+        }
     }
 
-    /// Accepts the choices, and on and off in their usual spellings.
+    static SettingType oneOf(String... choices) {
+        return new Choice(List.of(choices), false);
+    }
+
     static SettingType switchOr(String... choices) {
-        SettingType words =
-                oneOf(
-                        Stream.concat(Stream.of(choices), Stream.of("on", "off"))
-                                .toArray(String[]::new));
-        return (setting, value) ->
-                value.matches("(?i)true|false|yes|no|1|0")
-                        ? onOrOff(setting, value)
-                        : words.normalize(setting, value);
+        return new Choice(Stream.concat(Stream.of(choices), Stream.of("on", "off")).toList(), true);
     }
 
     static Optional<LevelChoice> level(String value) {

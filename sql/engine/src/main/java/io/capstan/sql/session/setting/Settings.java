@@ -11,6 +11,7 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.Parser;
 import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.ReadSession;
 import java.util.List;
@@ -41,6 +42,7 @@ public final class Settings {
     private final SqlClient client;
     private final SessionActivity activity;
     private final SessionRoles roles;
+    private final Map<Setting, String> ofNode;
     private final Set<String> chosenByClient;
     private Snapshot atConnection;
     private Snapshot atTransactionStart;
@@ -54,7 +56,9 @@ public final class Settings {
             OpenSessionRequest request,
             SqlClient client,
             SessionActivity activity,
-            SessionRoles roles) {
+            SessionRoles roles,
+            Map<Setting, String> ofNode) {
+        this.ofNode = ofNode;
         this.activity = activity;
         this.client = client;
         this.roles = roles;
@@ -100,9 +104,29 @@ public final class Settings {
             return valueIn(atTransactionStart.session(), Setting.DEFAULT_ISOLATION);
         if (setting == Setting.TRANSACTION_READ_ONLY)
             return valueIn(atTransactionStart.session(), Setting.DEFAULT_READ_ONLY);
+        if (setting == Setting.TRANSACTION_DEFERRABLE)
+            return valueIn(atTransactionStart.session(), Setting.DEFAULT_DEFERRABLE);
         if (setting == Setting.IS_SUPERUSER)
             return roles.isSuperuser(parsed().user()) ? "on" : "off";
-        return setting.initialValue();
+        return initialValue(setting);
+    }
+
+    private String initialValue(SettingDefinition setting) {
+        return setting instanceof Setting known
+                ? ofNode.getOrDefault(known, known.initialValue())
+                : setting.initialValue();
+    }
+
+    /// What RESET returns to.
+    public String resetValue(SettingDefinition setting) {
+        return atConnection.session().getOrDefault(setting.sqlName(), initialValue(setting));
+    }
+
+    /// `pg_settings.source`. What is stored for a database or a role counts as `user`.
+    public String source(SettingDefinition setting) {
+        if (!get(setting).equals(resetValue(setting))) return "session";
+        if (chosenByClient.contains(setting.sqlName())) return "client";
+        return atConnection.session().containsKey(setting.sqlName()) ? "user" : "default";
     }
 
     public String get(String name) {
@@ -122,6 +146,23 @@ public final class Settings {
         return get(Setting.APPLICATION_NAME).equals("pg_dump")
                 || (get(Setting.SEARCH_PATH).isEmpty()
                         && current.effective().containsKey("synchronize_seqscans"));
+    }
+
+    /// The statements as the parser must get them, to which a backslash in '...' is an ordinary
+    /// character.
+    public String withStandardStrings(String sql) {
+        return mayHaveEscapes(sql) ? Parser.withEscapeStrings(sql) : sql;
+    }
+
+    /// The bodies of routines are compiled once for all settings.
+    public void requireStandardStrings(String body) {
+        if (mayHaveEscapes(body))
+            throw SqlException.unsupported(
+                    "running a routine with a backslash in its body while standard_conforming_strings is off");
+    }
+
+    private boolean mayHaveEscapes(String sql) {
+        return !parsed().hasStandardStrings() && sql.indexOf('\\') >= 0;
     }
 
     public boolean isReadOnly() {
@@ -157,7 +198,7 @@ public final class Settings {
     public void set(String name, @Nullable String value, boolean local) {
         String key = canonicalName(name);
         SettingDefinition setting = Setting.find(name).orElse(null);
-        if (setting instanceof Setting known && known.isReadOnly()) throw known.cannotChange();
+        if (setting != null && setting.isReadOnly()) throw setting.cannotChange();
         requireRightToSet(name);
         String normalized =
                 value != null
@@ -180,6 +221,7 @@ public final class Settings {
         boolean endsWithTransaction =
                 local
                         || setting == Setting.TRANSACTION_ISOLATION
+                        || setting == Setting.TRANSACTION_DEFERRABLE
                         || setting == Setting.TRANSACTION_READ_ONLY;
         restore(
                 snapshotOf(
@@ -229,7 +271,9 @@ public final class Settings {
                     .withHint("Set default_" + name + ".");
         if (setting == Setting.SESSION_TOKEN)
             throw SqlException.unsupported("a stored value of " + name);
-        var _ = normalize(name, value);
+        // The catalog prints standard strings, which pg_dump would then declare to be others.
+        if (normalize(name, value).equals("off") && setting == Setting.STANDARD_STRINGS)
+            throw SqlException.unsupported("storing " + name + " = off");
     }
 
     /// Changes what RESET returns to, and the present value unless SET has changed that. The

@@ -22,18 +22,32 @@ import org.jspecify.annotations.Nullable;
 public final class SessionStatistics {
     private final Database database;
     private final StatisticsCache cache;
+    private final DatabaseCounters counters;
     private final Map<Integer, Changes> uncommitted = new LinkedHashMap<>();
     private final Map<Integer, Analysis> unpublished = new LinkedHashMap<>();
 
     private final Map<Integer, TableStatistics> ofTemporary = new LinkedHashMap<>();
 
-    public SessionStatistics(Database database, StatisticsCache cache) {
+    public SessionStatistics(Database database, StatisticsCache cache, DatabaseCounters counters) {
+        this.counters = counters;
         this.database = database;
         this.cache = cache;
     }
 
+    public DatabaseCounters counters() {
+        return counters;
+    }
+
     /// Counts rows that a statement inserts, updates or deletes. `added` is inserted less deleted.
     public void rowsChanged(TableDefinition table, long changed, long added) {
+        if (added != 0)
+            counters.add(
+                    added > 0
+                            ? DatabaseCounters.Counter.INSERTED_ROWS
+                            : DatabaseCounters.Counter.DELETED_ROWS,
+                    Math.abs(added));
+        if (changed > Math.abs(added))
+            counters.add(DatabaseCounters.Counter.UPDATED_ROWS, changed - Math.abs(added));
         if (!table.storage().isKeyValueTable() && !table.storage().isTemporary())
             uncommitted.merge(table.oid(), new Changes(changed, added), Changes::plus);
     }

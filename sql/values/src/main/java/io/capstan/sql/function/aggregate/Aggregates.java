@@ -66,6 +66,7 @@ public final class Aggregates {
                         "interval",
                         "timetz",
                         "money",
+                        "pg_lsn",
                         "anyenum",
                         "citext",
                         "inet",

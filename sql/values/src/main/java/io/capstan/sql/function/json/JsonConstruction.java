@@ -7,10 +7,12 @@ import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.memory.ValueEstimates;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.CompositeText;
+import io.capstan.sql.type.Hstore;
 import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
+import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.ValueLimits;
 import io.capstan.sql.type.json.Json;
 import io.capstan.sql.type.json.JsonParser;
@@ -51,6 +53,7 @@ public final class JsonConstruction {
         SqlType type = a.type(keyIndex);
         if (type.hasElements()
                 || type.is(SqlType.RECORD)
+                || type.kind() == TypeKind.HSTORE
                 || type.is(SqlType.JSON)
                 || type.is(SqlType.JSONB))
             throw invalid("key value must be scalar, not array, composite, or json");
@@ -160,6 +163,7 @@ public final class JsonConstruction {
             case TIMESTAMP -> JsonText.quote(DateTimeText.isoTimestamp((Long) value, null));
             case TIMESTAMPTZ ->
                     JsonText.quote(DateTimeText.isoTimestamp((Long) value, context.timeZone()));
+            case HSTORE -> ((Hstore) value).toJson(JsonText::quote);
             case RECORD -> object((RecordValue) value, context);
             default -> JsonText.quote(TextFormat.format(type, value, context));
         };

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// Converts between UTF-8, which all text has, and the other character sets of PostgreSQL.
-final class Encodings {
+public final class Encodings {
     /// PostgreSQL's names without punctuation, each followed by Java's.
     private static final List<String> NAMES =
             List.of(
@@ -34,7 +34,7 @@ final class Encodings {
                 a -> encode(decode(a.bytes(0), a.text(1)), a.text(2)));
     }
 
-    private static Bytes encode(String text, String encoding) {
+    public static Bytes encode(String text, String encoding) {
         Charset charset = charset(encoding, "destination");
         if (!charset.equals(StandardCharsets.UTF_8) && !charset.newEncoder().canEncode(text))
             throw new SqlException(
@@ -45,7 +45,7 @@ final class Encodings {
         return Bytes.wrap(text.getBytes(charset));
     }
 
-    private static String decode(Bytes bytes, String encoding) {
+    public static String decode(Bytes bytes, String encoding) {
         Charset charset = charset(encoding, "source");
         if (charset.equals(StandardCharsets.UTF_8)) return Utf8.decode(bytes);
         String text = new String(bytes.toArray(), charset);
@@ -56,7 +56,7 @@ final class Encodings {
         return text;
     }
 
-    private static Charset charset(String encoding, String role) {
+    public static Charset charset(String encoding, String role) {
         String key = Texts.lower(encoding).replaceAll("[^a-z0-9]", "");
         String name =
                 key.replaceFirst("^win(?:dows)?(125\\d)$", "windows-$1")

@@ -2,6 +2,7 @@ package io.capstan.sql.function.text;
 
 import static java.util.Objects.requireNonNull;
 
+import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
@@ -10,6 +11,7 @@ import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.type.Cast;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
+import io.capstan.sql.type.Lookup3;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.Texts;
@@ -34,6 +36,9 @@ public final class FormatFunctions {
                 .forTypes("text, anynonarray", "anynonarray, text")
                 .scalar("||(T) text", a -> castToText(a, 0) + castToText(a, 1));
         registry.scalar("hashtext(text) int4", a -> TextHash.of(a.text(0)));
+        registry.scalar(
+                "hashtextextended(text, int8) int8",
+                a -> Lookup3.hash(Bytes.utf8(a.text(0)).toArray(), a.int8(1)));
         registry.scalar("quote_ident(text) text", a -> Identifiers.quote(a.text(0)));
         registry.stable()
                 .scalar("quote_literal(any) text", a -> Identifiers.quoteLiteral(castToText(a, 0)));

@@ -1,0 +1,93 @@
+-- Without the extension its names are free.
+select 'a=>1'::hstore;
+select akeys('a=>1');
+create schema mine;
+create domain mine.hstore as text;
+create function mine.hstore(text, text) returns text return 'mine';
+create function slice(text, int) returns text immutable return left($1, $2);
+create view earlier as select slice('keel', 2);
+create extension hstore schema mine;
+create extension hstore;
+select slice('keel', 3), public.slice('keel', 1), public.slice('a=>1,b=>2'::hstore, array['b']), * from earlier;
+set search_path = mine, public;
+select hstore('a', 'b'), public.hstore('a', 'b'), 'no pairs'::hstore;
+reset search_path;
+
+select t::hstore from unnest(array['', ' ', 'bb=>1, a => 2,é=>3,c=>4,', 'a=>NULL,b=>"NULL",null=>nUll', '""=>""', '"a b"=>"x\"y\\z"', 'a\ b=>c\,d', 'a=>1,a=>2', 'a,b=>c=>d', 'a"=>b"']) t;
+select h -> 'a', h -> array['c', 'x', null, 'a'], h ? 'c', h ?| array['x', null], h ?& array['a', null], h ?& '{}', h @> 'c=>NULL', h @> 'x=>NULL', h <@ 'a=>1', h['b'], defined(h, 'c'), exist(h, 'c') from (select 'a=>1,b=>2,c=>NULL'::hstore) s (h);
+select h || 'a=>NULL,z=>9', h - 'a'::text, h - array['a', 'c'], h - 'a=>1,b=>3,c=>NULL'::hstore, delete(h, 'b'), %% h, %# h, akeys(h), avals(h), hstore_to_matrix(h) from (values ('a=>1,b=>2,c=>NULL'::hstore), ('')) s (h);
+select h::json, h::jsonb, to_json(h), to_jsonb(array[h]), row_to_json(s), hstore_to_json_loose(h), hstore_to_jsonb_loose(h) from (select 'a=>t,b=>012,c=>NULL,d=>-1.5e3,e=>"x\"",f=>f'::hstore) s (h);
+select hstore('a', null), hstore(null, 'a'), hstore(array['a', '1']), hstore(array[['a', '1'], ['b', null]]), hstore(array['a', 'b'], null), hstore(array['a'], array['1']), array['a', 'b']::hstore, hstore(row(1, true, null)), hstore('a=>1');
+select hstore(array['a']);
+select hstore(array[null, 'a']);
+select hstore(array['a'], array['1', '2']);
+select skeys(h), svals(h), (each(h)).* from (select 'b=>1,a=>NULL'::hstore) s (h);
+select t::hstore from unnest(array['', 'a=>NULL', 'a=>""', 'a=>b', 'ab=>""', 'a=>"",b=>""', 'b=>a', '""=>ab', 'a=>c']) t order by 1; -- ordered
+
+create table crate (id int primary key, tags hstore default '' check (not tags ? 'banned'), history hstore[], colour text generated always as (tags -> 'colour') stored);
+create index by_gin on crate using gin (tags);
+create index by_gist on crate using gist (tags gist_hstore_ops);
+create index by_tree on crate (tags);
+create index by_hash on crate using hash (tags);
+create index by_size on crate ((tags -> 'size')) where defined(tags, 'size');
+insert into crate select n, hstore('size', (n % 7)::text) || hstore('k' || n % 5, null), array[hstore('n', n::text)] from generate_series(1, 30) n;
+insert into crate values (31, null), (32, default);
+insert into crate values (33, 'banned=>1');
+update crate set tags['colour'] = 'red', tags['n'] = 5 where id in (1, 31) returning *;
+update crate set tags[null] = 'x';
+select tags['a']['b'] from crate;
+set enable_seqscan = off;
+select id from crate where tags @> 'size=>3';
+select id from crate where 'size=>3,k0=>NULL' <@ tags;
+select id from crate where tags ? 'colour' or tags ?& array['k1', 'size'];
+select id from crate where tags ?| array['k2', 'n', null];
+select count(*) from crate where tags @> '';
+select count(*) from crate where tags ?& '{}';
+select id from crate where tags <@ 'size=>3,k3=>NULL';
+select id from crate where tags in ('', 'k3=>NULL,size=>3');
+select id from crate where tags -> 'size' = '2' and defined(tags, 'size');
+reset enable_seqscan;
+select count(distinct tags - 'size'::text) from crate join crate other using (tags);
+select hstore(c), c #= 'id=>9,tags=>NULL,other=>1', hstore(null::crate) from crate c where id = 1;
+select * from populate_record(null::crate, 'id=>4,colour=>blue');
+select populate_record(null::crate, 'id=>x');
+select populate_record(1, 'id=>1');
+
+create table audit (change hstore);
+create function note() returns trigger language plpgsql as $$
+declare change hstore = hstore(new.*) - hstore(old) - array['colour'];
+begin
+  change := change || 'by=>me';
+  insert into audit values (change);
+  new := new #= hstore('history', null);
+  return new;
+end $$;
+create trigger note before update on crate for each row when (old.tags is distinct from new.tags) execute function note();
+update crate set tags = 'a=>1' where id = 2 returning *;
+table audit;
+drop trigger note on crate;
+create aggregate merged(hstore) (sfunc = public.hs_concat, stype = hstore);
+select merged(tags order by id) from crate;
+alter table audit alter change type jsonb using change::jsonb;
+table audit;
+
+create view pairs as select id, key, value, tags -> 'a' as a, tags['b'] as b, %% tags as flat from crate, each(tags) where id = 2;
+create view untyped as select akeys(hstore('a', 'b'));
+select pg_get_viewdef('pairs');
+select typname, typtype, typcategory, typlen, typsend::text from pg_type where oid in ('hstore'::regtype, 'hstore[]'::regtype);
+select indexrelid::regclass::text, opcname from pg_index join pg_opclass c on c.oid = indclass[0] where indrelid = 'crate'::regclass;
+select data_type::text, udt_name::text from information_schema.columns where table_name = 'crate';
+select 'akeys(hstore)'::regprocedure, '->(hstore,text)'::regoperator;
+create schema extensions;
+alter extension hstore set schema mine;
+alter extension hstore set schema extensions;
+alter schema extensions rename to added;
+select pg_get_viewdef('pairs'), pg_get_viewdef('untyped'), * from pairs, untyped;
+select indexdef from pg_indexes where tablename = 'crate';
+select pg_get_constraintdef(oid) from pg_constraint where conrelid = 'crate'::regclass;
+insert into crate values (40, 'size=>1,colour=>green') returning *;
+drop type added.hstore;
+drop extension hstore;
+drop extension hstore cascade;
+select * from crate where id = 1;
+select viewname from pg_views where schemaname = 'public';
