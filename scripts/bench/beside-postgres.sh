@@ -2,7 +2,7 @@
 # SQL on PostgreSQL 15 and on Capstan, in alternating rounds on the same disk, with fsync. Prints a table for each cluster.
 #   scripts/bench/beside-postgres.sh [OPTION...] [SCALE [SECONDS [ROUNDS [WARM_SECONDS]]]]     10, 10, 3 and 30 by default
 #     --only WORK,...    of select-only, tpcb-like, index-lookup, generated-key, sysbench, orders, large, analytic, plpgsql,
-#                        trigger and load (all); see sql/works.sh
+#                        trigger, schema and load (all); see sql/works.sh
 #     --nodes 1|3        only one node, or only three (both)
 #     --memory MIB       for each server (2048); with `default`, both systems keep their default settings
 # Three nodes run beside PostgreSQL with two replicas, whose commits wait for one of them. Capstan's clients use the node that

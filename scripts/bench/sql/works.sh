@@ -6,7 +6,7 @@
 
 . "$root/scripts/bench/sql/workloads.sh"
 # `load` comes last, because a node is busy with the rows that it drops for minutes afterwards.
-all_works='select-only tpcb-like index-lookup generated-key sysbench orders large analytic plpgsql trigger load'
+all_works='select-only tpcb-like index-lookup generated-key sysbench orders large analytic plpgsql trigger schema load'
 
 rate_of() { # NAME, with pgbench's report as input
     awk -v name="$1" '/^tps/ { printf "%s\tper second\t%.0f\n", name, $3; found = 1 } END { exit !found }'
@@ -145,4 +145,37 @@ measure_trigger() {
 
 check_trigger() {
     [ "$(query "$1" 'select sum(revision) = (select count(*) from revisions) from documents')" = t ] || fail "revisions are missing"
+}
+
+# schema: 100 tables for each unit of the scale, each with a sequence, three indexes and a foreign key, in a new database.
+prepare_schema() {
+    local n
+    for n in $(seq $((scale * 100))); do
+        echo "create table t$n (id bigserial primary key, parent bigint references t$(((n + 1) / 2)), code varchar(40) not null unique,
+                amount numeric(12, 2) check (amount >= 0), note text, created timestamptz not null default now());
+            create index on t$n (parent, created);"
+    done >"$work/tables.sql"
+    seq -f '\d t%g' 100 >"$work/describe.sql"
+}
+
+time_command() { # NAME COMMAND...
+    local start=${EPOCHREALTIME/[.,]/}
+    "${@:2}" >/dev/null
+    printf '%s\tms\t%d\n' "$1" $(((${EPOCHREALTIME/[.,]/} - start) / 1000))
+}
+
+measure_schema() {
+    local database=${1%/*}/many_tables
+    local renew=(run_sql "$1" -c 'set client_min_messages = warning' -c 'drop database if exists many_tables' -c 'create database many_tables')
+    "${renew[@]}"
+    time_command 'create tables in one transaction' run_sql "$database" -1 -f "$work/tables.sql"
+    "${renew[@]}"
+    time_command 'create tables' run_sql "$database" -f "$work/tables.sql"
+    time_command 'pg_dump --schema-only' pg_dump --schema-only "$database"
+    time_command 'describe 100 tables' run_sql "$database" -f "$work/describe.sql"
+}
+
+check_schema() {
+    [ "$(pg_dump --schema-only "${1%/*}/many_tables" | grep -cE '^CREATE (TABLE|INDEX)|FOREIGN KEY')" = $((scale * 300)) ] ||
+        fail "the dump lacks tables, indexes or foreign keys"
 }

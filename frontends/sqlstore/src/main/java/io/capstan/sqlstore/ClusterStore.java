@@ -170,6 +170,11 @@ public final class ClusterStore implements KvDatabase {
     }
 
     @Override
+    public boolean isKnownToAllow(Feature feature) {
+        return keyspaces.version.has(feature);
+    }
+
+    @Override
     public void require(Feature feature, String what) {
         if (keyspaces.version.has(feature)) return;
         keyspaces.run(() -> client.requireActive(feature, what));

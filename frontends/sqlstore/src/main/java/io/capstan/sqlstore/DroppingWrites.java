@@ -32,6 +32,7 @@ final class DroppingWrites {
         return VersionCopy.isOriginal(key)
                 || key.equals(StorageKeys.NEXT_ID)
                 || key.equals(StorageKeys.MERGEABLE_VERSIONS)
+                || key.equals(StorageKeys.CATALOG_HISTORY)
                 || key.equals(StorageKeys.CLEANER_EPOCH);
     }
 }

@@ -121,6 +121,69 @@ class LocksTest extends SimulatedSqlCases {
     }
 
     @Test
+    void anOldXminFindsNoRowThatAnotherTransactionHasWritten() {
+        String update =
+                "update t set n = n where id = 1 and xmin = "
+                        + run(one, "select xmin from t where id = 1").getFirst();
+        run(one, "alter table t split at values (1), (2)");
+        changeLeaders();
+        run(one, "begin");
+        List<?> returned = run(one, update + " returning xmin");
+        SentStatement second = waiting(two, update);
+        run(one, "commit");
+        assertThat(answer(second)).isEqualTo("0");
+        assertThat(answer(two, update)).isEqualTo("0");
+        assertThat(run(two, "select xmin from t where id = 1")).hasSize(1).isEqualTo(returned);
+    }
+
+    @Test
+    void writersThatCompareXminLoseNoIncrement() {
+        var stop = new AtomicBoolean();
+        var increments = new AtomicLong();
+        for (SqlConnection node : List.of(one, two, one)) {
+            SqlProcess process = node.process();
+            process.startThread(
+                    0,
+                    () -> {
+                        SqlConnection writer =
+                                new SqlConnection(process, "capstan", 0, false, _ -> {})
+                                        .offeringOnLoop();
+                        while (!stop.get()) {
+                            List<?> seen =
+                                    writer.execute("select n, xmin from t where id = 2")
+                                            .rows()
+                                            .getFirst();
+                            process.sleep(20);
+                            increments.addAndGet(
+                                    writer.execute(
+                                                    "update t set n = "
+                                                            + seen.getFirst()
+                                                            + " + 1 where id = 2 and xmin = "
+                                                            + seen.getLast()
+                                                            + " returning n")
+                                            .rows()
+                                            .size());
+                        }
+                    },
+                    () -> {});
+        }
+        run(one, "alter table t split at values (2)");
+        changeLeaders();
+        stop.set(true);
+        pass(2);
+        assertThat(run(one, "select n from t where id = 2")).containsExactly(increments.get());
+        assertThat(increments.get()).isGreaterThan(20);
+    }
+
+    @Test
+    void shardsFilterByXmin() {
+        run(one, "insert into log select generate_series(1, 5000)");
+        Object version = run(one, "update log set n = n where n > 4990 returning xmin").getFirst();
+        assertThat(run(two, "select count(*) from log where xmin = " + version))
+                .containsExactly(10L);
+    }
+
+    @Test
     void onlyRowsThatAreReturnedStayLocked() {
         String free = "select id from t order by id for update skip locked";
         run(

@@ -168,6 +168,15 @@ public enum Feature {
     /// The row by which schema changes of SQL's tables run side by side. An older node would not
     /// wait for them.
     PARALLEL_SCHEMA_CHANGES(14),
+
+    /// The row that lists the latest changes of a SQL catalog.
+    CATALOG_HISTORY(14),
+
+    /// The `xmin` in a row of SQL. An older node would write rows without it.
+    ROW_VERSIONS(14),
+
+    /// The locale of a SQL database. An older node could not read its catalog.
+    DATABASE_LOCALES(14),
     /// SQL statements that rely on a lease of the catalog, lock tables at their own shards, and
     /// read at a table's level. An older node's schema changes would not wait for them.
     LOCAL_STATEMENTS(14),

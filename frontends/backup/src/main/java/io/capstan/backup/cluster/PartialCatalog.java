@@ -29,8 +29,7 @@ public final class PartialCatalog {
         lostTables.forEach(this::removeTable);
         if (lostTables.isEmpty()) return;
         catalog.tables().forEach(this::removeUnusedIndexes);
-        catalog.comments().forEach(this::removeIfOrphan);
-        catalog.properties().forEach(this::removeIfOrphan);
+        catalog.objects(ObjectComment.class).forEach(this::removeIfOrphan);
     }
 
     public SqlCatalog catalog() {

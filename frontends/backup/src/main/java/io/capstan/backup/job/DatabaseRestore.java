@@ -56,6 +56,11 @@ final class DatabaseRestore {
             throw new BackupException(
                     "%s has SQL objects that need cluster version %d; nothing was changed. Finish the upgrade first",
                     name, Feature.SQL_OBJECTS.since());
+        if (complete.catalog().types().defaultCollation() != null
+                && Snapshot.clusterVersion(client) < Feature.DATABASE_LOCALES.since())
+            throw new BackupException(
+                    "%s has a locale, which needs cluster version %d; nothing was changed. Finish the upgrade first",
+                    name, Feature.DATABASE_LOCALES.since());
         if (complete.catalog().tables().stream().anyMatch(TableDefinition::hasCells)
                 && Snapshot.clusterVersion(client) < Feature.SQL_CELLS.since())
             throw new BackupException(

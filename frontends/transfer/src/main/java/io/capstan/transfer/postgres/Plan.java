@@ -24,6 +24,7 @@ record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
 
             var checks = new SourceChecks(source, report);
             checks.checkServer(sessions, skips);
+            checks.compareLocale(target);
             for (SourceTable table : tables) {
                 progress.show(() -> "checking table " + table.name());
                 checks.checkTable(table);

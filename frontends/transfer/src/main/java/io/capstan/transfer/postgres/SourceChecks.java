@@ -34,8 +34,6 @@ final class SourceChecks {
     private static final String NOTES =
             """
             SELECT note FROM pg_database d, LATERAL (VALUES
-              (datcollate !~ '^(C|POSIX)($|[.])' OR to_jsonb(d) ->> 'datlocprovider' = 'i',
-               'the source sorts text by a language; Capstan sorts by code point unless a column has COLLATE'),
               (datctype IN ('C', 'POSIX'),
                'in the source only ASCII letters have a case; in Capstan lower and upper follow Unicode'),
               (pg_encoding_to_char(encoding) = 'SQL_ASCII',
@@ -56,6 +54,17 @@ final class SourceChecks {
                           CASE setrole WHEN 0 THEN 'the database' ELSE 'role ' || setrole::regrole END)
               FROM pg_db_role_setting, unnest(setconfig) setting
              WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+            """;
+
+    /// The options of CREATE DATABASE that give text its present order.
+    private static final String LOCALE =
+            """
+            SELECT CASE WHEN facts ->> 'datlocprovider' = 'i'
+                        THEN 'LOCALE_PROVIDER icu ICU_LOCALE '
+                             || quote_literal(coalesce(facts ->> 'daticulocale', facts ->> 'datlocale'))
+                        WHEN facts ->> 'datlocprovider' = 'b' OR datcollate ~ '^(C|POSIX)($|[.])' THEN 'LOCALE ''C'''
+                        ELSE 'LOCALE ' || quote_literal(split_part(datcollate, '.', 1) || '.UTF-8') END
+              FROM pg_database d, to_jsonb(d) facts WHERE datname = current_database()
             """;
 
     private final Session source;
@@ -82,6 +91,17 @@ final class SourceChecks {
                     "the source has large objects, whose changes PostgreSQL does not publish; copy them with pg_dump after the switch",
                     LARGE_OBJECTS);
         source.texts(NOTES).forEach(report::note);
+    }
+
+    void compareLocale(Session target) {
+        String wanted = source.texts(LOCALE).getFirst();
+        if (!target.texts(LOCALE).contains(wanted))
+            report.note(
+                    "text will sort in another order; to keep it, create the target database with "
+                            + wanted);
+        else if (wanted.endsWith(".UTF-8'"))
+            report.note(
+                    "text will sort by ICU's rules for its language, which treat punctuation otherwise than the C library");
     }
 
     static boolean hasLargeObjects(Session source, Skips skips) {

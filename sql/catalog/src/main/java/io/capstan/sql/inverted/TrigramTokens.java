@@ -20,7 +20,8 @@ record TrigramTokens() implements Tokenizer {
     @Override
     public boolean serves(String operator, SqlType keyType, SqlType operandType) {
         // A collation may call texts equal whose trigrams differ.
-        if (operator.equals("=") && keyType.collation() != null) return false;
+        if (operator.equals("=") && keyType.collation() != null && !keyType.collation().isDefault())
+            return false;
         return operandType.is(SqlType.TEXT)
                 && List.of("~~", "~~*", "=", "%", "%>", "%>>").contains(operator);
     }

@@ -10,6 +10,7 @@ public final class StorageKeys {
 
     public static final Bytes CATALOG_VERSION = internal('v');
     public static final Bytes CATALOG_ENTRIES = internal('e');
+    public static final Bytes CATALOG_HISTORY = internal('f');
     public static final Bytes NEXT_ID = internal('i');
     public static final Bytes BATCHES = internal('q');
     public static final Bytes GARBAGE = internal('g');

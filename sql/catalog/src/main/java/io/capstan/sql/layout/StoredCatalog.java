@@ -205,8 +205,12 @@ public final class StoredCatalog {
 
     /// The keyspace of every storage id in use.
     public static Map<Integer, String> storageOf(SqlCatalog catalog) {
+        return storageOf(catalog.tables());
+    }
+
+    public static Map<Integer, String> storageOf(List<TableDefinition> tables) {
         Map<Integer, String> storage = new LinkedHashMap<>();
-        for (TableDefinition table : catalog.tables()) {
+        for (TableDefinition table : tables) {
             table.storageIds().forEach(id -> storage.put(id, table.storage().keyspace().name()));
         }
         return storage;

@@ -49,6 +49,11 @@ public non-sealed interface BaseTable extends Relation {
         return columns().get(position).notNull() && !hasDescendants();
     }
 
+    /// Throws unless every write of a row changes its [Column#VERSION].
+    default void requireVersions() {
+        throw SqlException.unsupported("xmin of \"" + name() + "\"");
+    }
+
     /// The `ctid` of the row with this primary key.
     default Bytes tidOf(@Nullable Object[] row) {
         throw SqlException.unsupported("ctid of \"" + name() + "\"");

@@ -35,6 +35,11 @@ public interface Namespace {
 
     FunctionCatalog functions();
 
+    /// The type with the database's collation, if it is text without another.
+    default SqlType collated(SqlType type) {
+        return type.isCollatable() ? type.orCollation(functions().defaultCollation()) : type;
+    }
+
     /// The user's routines of this name in `schema`, or in each schema of the search path that has
     /// any.
     default List<List<UserRoutine>> routines(@Nullable String schema, String name) {

@@ -85,7 +85,7 @@ public record AccessList(
     /// writers must then fail, whereas a GRANT need not disturb them.
     public static boolean isNarrowedForWriters(
             SqlCatalog before, SqlCatalog after, TableDefinition table) {
-        if (after.objects().isEmpty() && before.objects().isEmpty()) return false;
+        if (!after.hasObjects() && !before.hasObjects()) return false;
         for (TableColumn column : table.columns())
             if (column.defaultValue() instanceof ColumnDefault.Value value
                     && value.sequenceOid() != 0

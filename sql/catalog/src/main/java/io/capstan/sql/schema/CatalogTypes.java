@@ -13,7 +13,6 @@ import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.UserType;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,32 +24,91 @@ import org.jspecify.annotations.Nullable;
 /// tables and views.
 ///
 /// An entry stores only the oid of such a type. In memory its [SqlType] has the name, labels and
-/// fields, so that reading a value needs no catalog. Each new catalog therefore links its entries:
-/// it replaces every such type in them by its own version. It changes nothing after that.
+/// fields, so that reading a value needs no catalog. Each new catalog therefore links the edited
+/// entries and those that use their types: it replaces every such type in them by its own version.
+/// It changes nothing after that.
 public final class CatalogTypes {
-    private final Map<Integer, CatalogEntry> entries;
+    private IntTrie<CatalogEntry> entries = new IntTrie<>();
 
     /// By their own oid and by that of their array type.
-    private final Map<Integer, TypeDefinition> definitions = new LinkedHashMap<>();
+    private IntTrie<TypeDefinition> definitions = new IntTrie<>();
 
-    private final Map<Integer, SqlType> types = new LinkedHashMap<>();
+    private IntTrie<SqlType> types = new IntTrie<>();
+    private @Nullable Collation defaultCollation;
+    private final Set<Integer> relinked = new TreeSet<>();
 
-    /// The entries whose linking has begun. It ends a cycle, which a statement then refuses.
-    private final Set<Integer> visited = new TreeSet<>();
+    /// An entry leaves when its linking begins. That ends a cycle, which a statement then refuses.
+    private final Set<Integer> unlinked = new TreeSet<>();
 
-    /// Links the entries in place.
-    CatalogTypes(Map<Integer, CatalogEntry> entries) {
-        this.entries = entries;
-        List<Integer> unlinked = new ArrayList<>();
-        for (CatalogEntry entry : entries.values()) {
-            if (entry instanceof TypeDefinition type) {
-                definitions.put(type.oid(), type);
-                definitions.put(type.arrayOid(), type);
-            }
-            if (entry instanceof SchemaObject || hasUserTypes(columnsOf(entry)))
-                unlinked.add(entry.oid());
+    CatalogTypes() {}
+
+    /// An edit without an entry removes one. `index` is that of the `earlier` catalog.
+    CatalogTypes(
+            CatalogTypes earlier, Map<Integer, @Nullable CatalogEntry> edits, CatalogIndex index) {
+        entries = earlier.entries;
+        definitions = earlier.definitions;
+        types = earlier.types;
+        defaultCollation = earlier.defaultCollation;
+        for (int oid : edits.keySet()) unlink(oid, index);
+        edits.forEach(this::put);
+        unlinked.addAll(relinked);
+        relinked.forEach(this::link);
+    }
+
+    IntTrie<CatalogEntry> linkedEntries() {
+        return entries;
+    }
+
+    /// Only these entries differ from the earlier catalog's.
+    Set<Integer> relinkedOids() {
+        return relinked;
+    }
+
+    /// The user's types and the collations that the entry stores. A relation stands for its row
+    /// type.
+    static List<Integer> linkedOids(CatalogEntry entry) {
+        List<SqlType> stored = new ArrayList<>();
+        for (TableColumn column : columnsOf(entry)) stored.add(column.type());
+        if (entry instanceof DomainDefinition domain) stored.add(domain.base());
+        else if (entry instanceof SchemaObject object) {
+            var _ =
+                    object.mapTypes(type -> {
+                        stored.add(type);
+                        return type;
+                    });
         }
-        unlinked.forEach(this::link);
+        List<Integer> oids = new ArrayList<>();
+        for (SqlType type : stored) {
+            int relationOid = RowTypes.relationOid(type.unsignedOid());
+            if (type.userType() != null) oids.add(relationOid == 0 ? type.oid() : relationOid);
+            if (type.collation() != null && !type.collation().isDefault())
+                oids.add(type.collation().oid());
+        }
+        return oids;
+    }
+
+    private void unlink(int oid, CatalogIndex index) {
+        if (!relinked.add(oid)) return;
+        types = types.with(oid, null);
+        List<Integer> users = new ArrayList<>(index.oids(CatalogIndex.By.LINKED_TYPE, oid));
+        if (entries.get(oid) instanceof TypeDefinition type)
+            users.addAll(index.oids(CatalogIndex.By.LINKED_TYPE, type.arrayOid()));
+        // A type has the name of its schema.
+        if (entries.get(oid) instanceof SchemaDefinition)
+            for (CatalogEntry entry : entries.values())
+                if ((entry instanceof SchemaObject object && object.schemaOid() == oid)
+                        || (entry instanceof RelationDefinition relation
+                                && relation.schemaOid() == oid)) users.add(entry.oid());
+        for (int user : users) unlink(user, index);
+    }
+
+    private void put(int oid, @Nullable CatalogEntry entry) {
+        if (entries.get(oid) instanceof TypeDefinition old)
+            definitions = definitions.with(oid, null).with(old.arrayOid(), null);
+        if (entry instanceof TypeDefinition type)
+            definitions = definitions.with(oid, type).with(type.arrayOid(), type);
+        if (entry instanceof DatabaseLocale locale) defaultCollation = locale.collation();
+        entries = entries.with(oid, entry);
     }
 
     /// The user's type or array type with this oid.
@@ -70,6 +128,11 @@ public final class CatalogTypes {
         return collation == null
                 ? found
                 : found.withCollation(collation(collation.oid()).orElse(collation));
+    }
+
+    /// Null if the database sorts by code point.
+    public @Nullable Collation defaultCollation() {
+        return defaultCollation;
     }
 
     /// The user's collation with this oid.
@@ -140,7 +203,8 @@ public final class CatalogTypes {
 
     private void link(int oid) {
         CatalogEntry entry = entries.get(oid);
-        if (entry == null || !visited.add(oid)) return;
+        if (entry == null || !unlinked.remove(oid)) return;
+        if (!(entry instanceof SchemaObject || hasUserTypes(columnsOf(entry)))) return;
         CatalogEntry linked =
                 switch (entry) {
                     case TableDefinition table -> table.withColumns(linked(table.columns()));
@@ -153,8 +217,8 @@ public final class CatalogTypes {
                     case SchemaObject object -> object.mapTypes(this::linked);
                     default -> entry;
                 };
-        entries.put(oid, linked);
-        if (linked instanceof TypeDefinition definition) types.put(oid, build(definition));
+        entries = entries.with(oid, linked);
+        if (linked instanceof TypeDefinition definition) types = types.with(oid, build(definition));
     }
 
     private List<TableColumn> linked(List<TableColumn> columns) {

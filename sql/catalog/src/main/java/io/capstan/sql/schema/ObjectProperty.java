@@ -50,7 +50,7 @@ public enum ObjectProperty {
 
     /// The entry that holds the words, if there is one.
     public List<ObjectComment> entries(SqlCatalog catalog, int objectOid) {
-        return catalog.propertiesOf(objectOid).stream()
+        return catalog.childrenOf(ObjectComment.class, objectOid).stream()
                 .filter(entry -> entry.column() == column)
                 .toList();
     }

@@ -1,6 +1,5 @@
 package io.capstan.sql.schema;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,10 +24,10 @@ public final class PolicyConstraint {
 
     /// The catalog as a dump sees it.
     public static SqlCatalog inPlaceOfOptions(SqlCatalog catalog) {
-        List<CatalogEntry> entries = new ArrayList<>(catalog.entries());
-        entries.replaceAll(
-                entry -> entry instanceof TableDefinition table ? inPlaceOfOptions(table) : entry);
-        return new SqlCatalog(catalog.version(), entries);
+        return catalog.withAll(
+                catalog.tablesWithPolicy().stream()
+                        .map(PolicyConstraint::inPlaceOfOptions)
+                        .toList());
     }
 
     private static TableDefinition inPlaceOfOptions(TableDefinition table) {

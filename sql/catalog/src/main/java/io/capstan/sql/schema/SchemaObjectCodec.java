@@ -12,6 +12,7 @@ final class SchemaObjectCodec {
             // 20 to 34: types and collations
             case CollationDefinition.TAG -> CollationDefinition.read(oid, in);
             case ExtensionType.CITEXT_TAG, ExtensionType.TAG -> ExtensionType.read(tag, oid, in);
+            case DatabaseLocale.TAG -> DatabaseLocale.read(in);
             case TableType.TAG -> TableType.read(oid, in);
             case EnumDefinition.TAG -> EnumDefinition.read(oid, in);
             case DomainDefinition.TAG -> DomainDefinition.read(oid, in);

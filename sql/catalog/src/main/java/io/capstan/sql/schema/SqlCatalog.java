@@ -1,21 +1,28 @@
 package io.capstan.sql.schema;
 
+import io.capstan.sql.schema.CatalogIndex.By;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// All definitions of the database at one moment. It is immutable, so sessions share it, and a plan
 /// is valid for as long as its session uses the same instance. Lists are in the order of oids.
+///
+/// An edited catalog shares the unchanged entries and their index with its origin. So an edit, a
+/// lookup and a [comparison][#changesSince] cost as much as they touch. The lists of all entries,
+/// relations, tables or objects do not: keep them off the path of every statement.
 public final class SqlCatalog {
+    static final SqlCatalog EMPTY = new SqlCatalog(0, new CatalogTypes(), new CatalogIndex());
+
     /// The catalog of a database in which nothing was ever created.
     public static final SqlCatalog INITIAL = new SqlCatalog(0, List.of(SchemaDefinition.PUBLIC));
 
@@ -28,53 +35,40 @@ public final class SqlCatalog {
     /// A foreign key with the table that has it.
     public record Reference(TableDefinition child, ForeignKey key) {}
 
-    private record Name(int schemaOid, String name) {}
-
     private final long version;
     private final CatalogTypes types;
-    private final SortedMap<Integer, CatalogEntry> entries = new TreeMap<>();
-    private final Map<String, SchemaDefinition> schemas = new LinkedHashMap<>();
-    private final Map<Name, RelationDefinition> relations = new LinkedHashMap<>();
-    private final Map<Integer, List<ObjectComment>> properties = new LinkedHashMap<>();
-    private final List<SchemaObject> objects = new ArrayList<>();
-    private final Map<Name, List<SchemaObject>> objectsByName = new LinkedHashMap<>();
-    private final Map<Integer, List<SchemaObject>> objectsByParent = new LinkedHashMap<>();
-
-    private final Map<Integer, List<TableDefinition>> children = new LinkedHashMap<>();
+    private final IntTrie<CatalogEntry> entries;
+    private final CatalogIndex index;
 
     /// Of several entries with one oid, the last one counts.
     public SqlCatalog(long version, Collection<? extends CatalogEntry> content) {
-        this.version = version;
-        for (CatalogEntry entry : content) entries.put(entry.oid(), entry);
-        types = new CatalogTypes(entries);
-        for (CatalogEntry entry : entries.values()) {
-            if (entry instanceof SchemaDefinition schema) schemas.put(schema.name(), schema);
-            if (entry instanceof RelationDefinition relation)
-                relations.put(new Name(relation.schemaOid(), relation.name()), relation);
-            if (entry instanceof TableDefinition table)
-                for (int parent : table.traits().parentOids())
-                    children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(table);
-            if (entry instanceof ObjectComment stored && ObjectProperty.isStoredIn(stored))
-                properties.computeIfAbsent(stored.objectOid(), _ -> new ArrayList<>()).add(stored);
-            if (entry instanceof SchemaObject object) index(object);
-        }
+        this(version, EMPTY.withAll(content));
     }
 
-    private void index(SchemaObject object) {
-        objects.add(object);
-        objectsByName
-                .computeIfAbsent(
-                        new Name(object.schemaOid(), object.name()), _ -> new ArrayList<>())
-                .add(object);
-        objectsByParent.computeIfAbsent(object.parentOid(), _ -> new ArrayList<>()).add(object);
+    private SqlCatalog(long version, SqlCatalog content) {
+        this(version, content.types, content.index);
+    }
+
+    private SqlCatalog(long version, CatalogTypes types, CatalogIndex index) {
+        this.version = version;
+        this.types = types;
+        this.entries = types.linkedEntries();
+        this.index = index;
+    }
+
+    public boolean hasObjects() {
+        return index.has(By.CLASS, CatalogIndex.keyOf(SchemaObject.class));
     }
 
     public List<SchemaObject> objects() {
-        return Collections.unmodifiableList(objects);
+        return objects(SchemaObject.class);
     }
 
+    /// All entries of a kind.
     public <T> List<T> objects(Class<T> type) {
-        return only(type, objects);
+        if (type == CatalogEntry.class) return entries.values().stream().map(type::cast).toList();
+        boolean isIndexed = !type.isInterface() || type == RelationDefinition.class;
+        return find(type, By.CLASS, CatalogIndex.keyOf(isIndexed ? type : SchemaObject.class));
     }
 
     public <T> Optional<T> object(Class<T> type, int oid) {
@@ -83,26 +77,66 @@ public final class SqlCatalog {
 
     /// The objects with this name in a schema; for routines, all overloads. One hash lookup.
     public <T> List<T> named(Class<T> type, int schemaOid, String name) {
-        return only(type, objectsByName.getOrDefault(new Name(schemaOid, name), List.of()));
+        List<T> found = new ArrayList<>(0);
+        for (SchemaObject object : inSchema(SchemaObject.class, schemaOid, name))
+            if (type.isInstance(object)
+                    && object.schemaOid() == schemaOid
+                    && object.name().equals(name)) found.add(type.cast(object));
+        return found;
+    }
+
+    /// At least the entries that have this name in any schema, or an index or constraint with it.
+    public List<CatalogEntry> mayHaveName(String name) {
+        return find(CatalogEntry.class, By.NAME, name.hashCode());
     }
 
     /// The objects with this parent, such as the triggers of a table. One hash lookup.
     public <T> List<T> childrenOf(Class<T> type, int parentOid) {
-        return objects.isEmpty()
-                ? List.of()
-                : only(type, objectsByParent.getOrDefault(parentOid, List.of()));
+        return find(type, By.OWNER, parentOid);
+    }
+
+    /// The entry with this oid, or with an index, constraint or other part that has it.
+    public Optional<CatalogEntry> wholeOf(int oid) {
+        return entry(oid).or(() -> find(CatalogEntry.class, By.PART, oid).stream().findFirst());
+    }
+
+    /// At least the entries that belong to this relation, routine, type or part, or depend on it.
+    public <T> List<T> usersOf(Class<T> type, int oid) {
+        Set<Integer> users = new TreeSet<>();
+        for (By by :
+                List.of(
+                        By.OWNER,
+                        By.PARENT_TABLE,
+                        By.REFERENCED_TABLE,
+                        By.LINKED_TYPE,
+                        By.USED_OBJECT)) users.addAll(index.oids(by, oid));
+        for (CatalogEntry entry : find(CatalogEntry.class, By.USED_OBJECT, CatalogIndex.ANY))
+            if (type.isInstance(entry)
+                    && StoredText.in(entry, this).stream()
+                            .anyMatch(text ->
+                                    !text.listsAllObjects()
+                                            || text.bindings().objects().contains(oid)))
+                users.add(entry.oid());
+        return among(type, users);
+    }
+
+    /// At least the objects that have this parent or dependency.
+    public List<SchemaObject> dependentsOf(int oid) {
+        Set<Integer> dependents = new TreeSet<>(index.oids(By.OWNER, oid));
+        dependents.addAll(index.oids(By.USED_OBJECT, oid));
+        return among(SchemaObject.class, dependents);
+    }
+
+    /// The entries that store the row type of this relation.
+    public List<CatalogEntry> usersOfRowType(int relationOid) {
+        return find(CatalogEntry.class, By.LINKED_TYPE, relationOid);
     }
 
     /// Whether the oid is that of a built-in object, an entry, or a part of one such as an index.
     public boolean hasObjectOrPart(int oid) {
         return (oid >= 0 && oid < FIRST_USER_OID)
                 || entry(oid).isPresent()
-                || objects.stream().anyMatch(object -> object.partOids().contains(oid))
-                || tables().stream()
-                        .anyMatch(table ->
-                                table.constraintOids().containsValue(oid)
-                                        || table.allIndexes().stream()
-                                                .anyMatch(index -> index.oid() == oid));
+                || index.has(By.PART, oid);
     }
 
     /// The children whose change is a change of the table.
@@ -112,10 +146,23 @@ public final class SqlCatalog {
                 .toList();
     }
 
-    private static <T> List<T> only(Class<T> type, List<SchemaObject> candidates) {
-        return candidates.isEmpty()
-                ? List.of()
-                : candidates.stream().filter(type::isInstance).map(type::cast).toList();
+    /// Those of these entries that exist and have the type.
+    public <T> List<T> among(Class<T> type, Collection<Integer> oids) {
+        if (oids.isEmpty()) return List.of();
+        List<T> found = new ArrayList<>(oids.size());
+        for (int oid : oids) {
+            CatalogEntry entry = entries.get(oid);
+            if (type.isInstance(entry)) found.add(type.cast(entry));
+        }
+        return Collections.unmodifiableList(found);
+    }
+
+    private <T> List<T> find(Class<T> type, By by, int key) {
+        return among(type, index.oids(by, key));
+    }
+
+    private <T> List<T> inSchema(Class<T> type, int schemaOid, String name) {
+        return find(type, By.NAME_IN_SCHEMA, CatalogIndex.keyOf(schemaOid, name));
     }
 
     /// Grows with every committed change. Uncommitted changes keep the version they started from.
@@ -124,7 +171,11 @@ public final class SqlCatalog {
     }
 
     public Collection<CatalogEntry> entries() {
-        return Collections.unmodifiableCollection(entries.values());
+        return entries.values();
+    }
+
+    public List<CatalogEntry> temporaryEntries() {
+        return find(CatalogEntry.class, By.TEMPORARY, CatalogIndex.ANY);
     }
 
     public Optional<CatalogEntry> entry(int oid) {
@@ -132,25 +183,30 @@ public final class SqlCatalog {
     }
 
     public List<SchemaDefinition> schemas() {
-        return List.copyOf(schemas.values());
+        return objects(SchemaDefinition.class);
     }
 
     public List<RelationDefinition> relations() {
-        return List.copyOf(relations.values());
+        return objects(RelationDefinition.class);
     }
 
     public List<TableDefinition> tables() {
-        return all(TableDefinition.class);
+        return objects(TableDefinition.class);
+    }
+
+    /// Those with options, or outside the database's main keyspace.
+    public List<TableDefinition> tablesWithPolicy() {
+        return find(TableDefinition.class, By.POLICY, CatalogIndex.ANY);
     }
 
     public List<ViewDefinition> views() {
-        return all(ViewDefinition.class);
+        return objects(ViewDefinition.class);
     }
 
     /// The views, and the [queries of the materialized ones][MaterializedQuery#viewOf].
     public List<ViewDefinition> storedQueries() {
-        return relations().stream()
-                .flatMap(relation -> storedQuery(relation.oid()).stream())
+        return index.oids(By.CLASS, CatalogIndex.keyOf(ViewDefinition.class)).stream()
+                .flatMap(oid -> storedQuery(oid).stream())
                 .toList();
     }
 
@@ -161,22 +217,13 @@ public final class SqlCatalog {
     }
 
     public List<SequenceDefinition> sequences() {
-        return all(SequenceDefinition.class);
+        return objects(SequenceDefinition.class);
     }
 
-    public List<ObjectComment> comments() {
-        return all(ObjectComment.class).stream()
+    public List<ObjectComment> commentsOn(int objectOid) {
+        return childrenOf(ObjectComment.class, objectOid).stream()
                 .filter(comment -> !ObjectProperty.isStoredIn(comment))
                 .toList();
-    }
-
-    /// The entries that store an [ObjectProperty].
-    public List<ObjectComment> properties() {
-        return properties.values().stream().flatMap(List::stream).toList();
-    }
-
-    List<ObjectComment> propertiesOf(int objectOid) {
-        return properties.getOrDefault(objectOid, List.of());
     }
 
     /// Whether writes to the table enforce a foreign key from or to it.
@@ -187,11 +234,13 @@ public final class SqlCatalog {
     }
 
     public Optional<SchemaDefinition> schema(String name) {
-        return Optional.ofNullable(
-                schemas.get(
-                        name.equals(SchemaDefinition.TEMPORARY_ALIAS)
-                                ? SchemaDefinition.TEMPORARY.name()
-                                : name));
+        String wanted =
+                name.equals(SchemaDefinition.TEMPORARY_ALIAS)
+                        ? SchemaDefinition.TEMPORARY.name()
+                        : name;
+        for (SchemaDefinition schema : inSchema(SchemaDefinition.class, 0, wanted))
+            if (schema.name().equals(wanted)) return Optional.of(schema);
+        return Optional.empty();
     }
 
     /// The schema with this oid, which must exist.
@@ -210,7 +259,10 @@ public final class SqlCatalog {
     }
 
     public Optional<RelationDefinition> relation(int schemaOid, String name) {
-        return Optional.ofNullable(relations.get(new Name(schemaOid, name)));
+        for (RelationDefinition relation : inSchema(RelationDefinition.class, schemaOid, name))
+            if (relation.schemaOid() == schemaOid && relation.name().equals(name))
+                return Optional.of(relation);
+        return Optional.empty();
     }
 
     public CatalogTypes types() {
@@ -234,7 +286,7 @@ public final class SqlCatalog {
     }
 
     public Optional<TableIndex> index(int schemaOid, String name) {
-        for (TableDefinition table : tables()) {
+        for (TableDefinition table : inSchema(TableDefinition.class, schemaOid, name)) {
             if (table.schemaOid() != schemaOid) continue;
             for (IndexDefinition index : table.indexes()) {
                 if (index.name().equals(name)) return Optional.of(new TableIndex(table, index));
@@ -245,12 +297,12 @@ public final class SqlCatalog {
 
     /// The partitions of a table, or the tables that inherit from it.
     public List<TableDefinition> children(int tableOid) {
-        return Collections.unmodifiableList(children.getOrDefault(tableOid, List.of()));
+        return find(TableDefinition.class, By.PARENT_TABLE, tableOid);
     }
 
     /// The table, then its descendants, each once and level by level.
     public List<TableDefinition> withDescendants(TableDefinition table) {
-        if (!children.containsKey(table.oid())) return List.of(table);
+        if (!index.has(By.PARENT_TABLE, table.oid())) return List.of(table);
         List<TableDefinition> found = new ArrayList<>(List.of(table));
         Set<Integer> oids = new TreeSet<>();
         for (int i = 0; i < found.size(); i++)
@@ -270,7 +322,7 @@ public final class SqlCatalog {
     /// The foreign keys whose parent is this table.
     public List<Reference> referencesTo(int tableOid) {
         List<Reference> found = new ArrayList<>();
-        for (TableDefinition child : tables()) {
+        for (TableDefinition child : find(TableDefinition.class, By.REFERENCED_TABLE, tableOid)) {
             for (ForeignKey key : child.foreignKeys()) {
                 if (key.parentOid() == tableOid) found.add(new Reference(child, key));
             }
@@ -310,25 +362,47 @@ public final class SqlCatalog {
 
     /// The sequences that belong to columns of this table.
     public List<SequenceDefinition> sequencesOf(int tableOid) {
-        return sequences().stream()
-                .filter(sequence ->
-                        sequence.owner() != null && sequence.owner().tableOid() == tableOid)
-                .toList();
+        return childrenOf(SequenceDefinition.class, tableOid);
     }
 
     /// Adds the entry, or replaces the one with its oid.
     public SqlCatalog with(CatalogEntry entry) {
-        List<CatalogEntry> content = new ArrayList<>(entries.values());
-        content.add(entry);
-        return new SqlCatalog(version, content);
+        return withAll(List.of(entry));
+    }
+
+    public SqlCatalog withAll(Collection<? extends CatalogEntry> added) {
+        return replacing(List.of(), added);
     }
 
     public SqlCatalog without(int oid) {
-        return new SqlCatalog(
-                version, entries.values().stream().filter(entry -> entry.oid() != oid).toList());
+        return replacing(List.of(oid), List.of());
     }
 
-    private <T> List<T> all(Class<T> type) {
-        return entries.values().stream().filter(type::isInstance).map(type::cast).toList();
+    /// Removes entries, and then adds or replaces others.
+    public SqlCatalog replacing(
+            Collection<Integer> removedOids, Collection<? extends CatalogEntry> added) {
+        Map<Integer, @Nullable CatalogEntry> edits = new TreeMap<>();
+        for (int oid : removedOids) edits.put(oid, null);
+        for (CatalogEntry entry : added) edits.put(entry.oid(), entry);
+        if (edits.isEmpty()) return this;
+        var linked = new CatalogTypes(types, edits, index);
+        CatalogIndex changed = index;
+        for (int oid : linked.relinkedOids())
+            changed = changed.with(oid, entries.get(oid), linked.linkedEntries().get(oid));
+        return new SqlCatalog(version, linked, changed);
+    }
+
+    public SqlCatalog withVersion(long newVersion) {
+        return new SqlCatalog(newVersion, this);
+    }
+
+    public CatalogChanges changesSince(SqlCatalog before) {
+        List<Integer> oids = new ArrayList<>();
+        entries.forEachDifference(
+                before.entries,
+                oid -> {
+                    if (!Objects.equals(entries.get(oid), before.entries.get(oid))) oids.add(oid);
+                });
+        return new CatalogChanges(before, this, oids);
     }
 }

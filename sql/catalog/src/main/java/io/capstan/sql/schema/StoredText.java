@@ -48,6 +48,11 @@ public record StoredText(int ownerOid, Place place, int id, StoredExpression con
         return content.bindings();
     }
 
+    /// The bindings lack an index that a literal names.
+    boolean listsAllObjects() {
+        return bindings().areRecorded() && !sql().contains("regclass");
+    }
+
     public StoredText with(Bindings other) {
         return new StoredText(ownerOid, place, id, content.with(other));
     }

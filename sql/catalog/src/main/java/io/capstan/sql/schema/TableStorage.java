@@ -51,6 +51,13 @@ public record TableStorage(Keyspace keyspace, int id, List<String> options) {
         return isDirectory();
     }
 
+    /// False for an ordinary table in the main keyspace, `sql.DATABASE`.
+    boolean hasPolicy() {
+        return !options.isEmpty()
+                || !keyspace.transactional()
+                || keyspace.name().indexOf('.') != keyspace.name().lastIndexOf('.');
+    }
+
     public boolean namesLevel() {
         return options.stream().anyMatch(option -> option.startsWith("consistency="));
     }

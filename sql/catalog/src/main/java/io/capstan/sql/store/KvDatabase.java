@@ -40,6 +40,9 @@ public interface KvDatabase {
     /// Fails with `UNSUPPORTED` unless the cluster uses the feature. `what` names it for people.
     void require(Feature feature, String what);
 
+    /// Never waits. It is true once [#require] has passed.
+    boolean isKnownToAllow(Feature feature);
+
     /// The protocols that keyspaces can have.
     ProtocolRegistry protocols();
 

@@ -197,8 +197,8 @@ public final class EditRules {
             throw access.denial("only superuser can define a leakproof function");
         List<Integer> added = new ArrayList<>(usedOids(entry));
         if (old != null) added.removeAll(usedOids(old));
-        for (SchemaObject used : before.catalog().objects()) {
-            if (!added.contains(used.oid()) && used.partOids().stream().noneMatch(added::contains))
+        for (int oid : added) {
+            if (!(before.catalog().wholeOf(oid).orElse(null) instanceof SchemaObject used))
                 continue;
             PrivilegeClass kind =
                     Securable.of(before.catalog(), used).map(Securable::kind).orElse(null);
@@ -253,27 +253,13 @@ public final class EditRules {
     private Optional<CatalogEntry> wholeOf(CatalogEntry entry) {
         SqlCatalog catalog = before.catalog();
         if (Securable.of(catalog, entry).isPresent()) return Optional.of(entry);
-        int parent = parentOid(entry);
-        return catalog.entry(parent)
-                .or(() ->
-                        catalog.entries().stream()
-                                .filter(each -> hasPart(each, parent))
-                                .findFirst())
-                .flatMap(this::wholeOf);
+        return catalog.wholeOf(parentOid(entry)).flatMap(this::wholeOf);
     }
 
     private boolean isOrphan(CatalogEntry entry) {
         int parent = parentOid(entry);
         return parent >= SqlCatalog.FIRST_USER_OID
-                && access.rights().catalog().entries().stream()
-                        .noneMatch(each -> each.oid() == parent || hasPart(each, parent));
-    }
-
-    private static boolean hasPart(CatalogEntry entry, int oid) {
-        if (entry instanceof SchemaObject object) return object.partOids().contains(oid);
-        return entry instanceof TableDefinition table
-                && (table.constraintOids().containsValue(oid)
-                        || table.allIndexes().stream().anyMatch(index -> index.oid() == oid));
+                && !access.rights().catalog().hasObjectOrPart(parent);
     }
 
     private boolean isRenamed(CatalogEntry old, CatalogEntry entry) {

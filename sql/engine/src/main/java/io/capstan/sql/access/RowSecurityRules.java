@@ -51,8 +51,7 @@ public record RowSecurityRules(SessionAccess access, AccessSession session) {
     /// Null if the table has no row-level security.
     public @Nullable Object key(int tableOid) {
         SqlCatalog catalog = session.catalogOfRights();
-        if (catalog.objects().isEmpty() || !RowSecurity.of(catalog, tableOid).isEnabled())
-            return null;
+        if (!catalog.hasObjects() || !RowSecurity.of(catalog, tableOid).isEnabled()) return null;
         return new Key(access.rights(), access.roles().graph(), session.isRowSecurityOn());
     }
 

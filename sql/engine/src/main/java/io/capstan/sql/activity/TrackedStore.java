@@ -69,6 +69,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     }
 
     @Override
+    public boolean isKnownToAllow(Feature feature) {
+        return store.isKnownToAllow(feature);
+    }
+
+    @Override
     public void require(Feature feature, String what) {
         store.require(feature, what);
     }

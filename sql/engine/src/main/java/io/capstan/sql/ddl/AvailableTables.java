@@ -75,7 +75,7 @@ record AvailableTables(SchemaEdit edit) {
     /// Checks the tables that have changed, and lets their options follow renamed and dropped
     /// columns.
     void update(SqlCatalog before) {
-        for (TableDefinition table : edit.catalog().tables()) {
+        for (TableDefinition table : edit.tablesChangedSince(before)) {
             if (!table.hasCells() || before.entry(table.oid()).equals(Optional.of(table))) continue;
             TableDefinition old =
                     before.entry(table.oid()).orElse(null) instanceof TableDefinition found

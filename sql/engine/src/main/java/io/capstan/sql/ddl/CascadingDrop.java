@@ -151,7 +151,9 @@ final class CascadingDrop {
                     removeRelations(edit.catalog().sequencesOf(table.oid()));
                 }
                 case SequenceDefinition sequence ->
-                        edit.catalog().tables().forEach(table -> removeDefaults(table, sequence));
+                        edit.catalog()
+                                .usersOf(TableDefinition.class, sequence.oid())
+                                .forEach(table -> removeDefaults(table, sequence));
                 case ViewDefinition _ -> {}
             }
             removeViews(new Views(edit).reading(relation.oid()), describe(relation));
@@ -202,7 +204,7 @@ final class CascadingDrop {
                 table.oid(), key -> key.parentColumns().contains(number), describe(table, column));
         var owner = new SequenceDefinition.Owner(table.oid(), number);
         removeRelations(
-                edit.catalog().sequences().stream()
+                edit.catalog().sequencesOf(table.oid()).stream()
                         .filter(sequence -> owner.equals(sequence.owner()))
                         .toList());
     }

@@ -6,7 +6,10 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CollationDefinition;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.CollationDdl;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.IndexElement;
@@ -177,5 +180,16 @@ record Collations(SchemaEdit edit) {
         return collation != null && collation.isByCodePoints() && !edit.allowsNewFormats()
                 ? type.withCollation(null)
                 : type;
+    }
+
+    /// Queries take a column of text without a collation to have the database's, so its keys must
+    /// have that too.
+    static CatalogEntry withDefault(CatalogEntry entry, SqlCatalog catalog) {
+        Collation collation = catalog.types().defaultCollation();
+        if (collation == null || !(entry instanceof TableDefinition table)) return entry;
+        return table.withColumns(
+                table.columns().stream()
+                        .map(column -> column.withType(column.type().orCollation(collation)))
+                        .toList());
     }
 }

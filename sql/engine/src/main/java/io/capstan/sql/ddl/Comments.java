@@ -2,7 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.relation.Column;
-import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
@@ -61,33 +61,31 @@ record Comments(SchemaEdit edit) {
 
     /// Removes the comments and properties of objects that were dropped.
     void removeOrphans() {
+        CatalogChanges changes = edit.changes();
+        Set<Integer> owners = new TreeSet<>(changes.withAffected().oids());
+        for (TableDefinition table : changes.earlier(TableDefinition.class)) {
+            table.allIndexes().forEach(index -> owners.add(index.oid()));
+            owners.addAll(table.constraintOids().values());
+        }
+        changes.earlier(SchemaObject.class).forEach(object -> owners.addAll(object.partOids()));
+        owners.remove(0);
+        owners.forEach(this::removeOrphansOf);
+    }
+
+    private void removeOrphansOf(int ownerOid) {
         SqlCatalog catalog = edit.catalog();
-        Set<Integer> parts = new TreeSet<>();
-        for (TableDefinition table : catalog.tables()) {
-            table.allIndexes().forEach(index -> parts.add(index.oid()));
-            parts.addAll(table.constraintOids().values());
-        }
-        catalog.objects().forEach(object -> parts.addAll(object.partOids()));
-        for (SchemaObject object : catalog.objects()) {
-            int parent = object.parentOid();
-            if (parent >= SqlCatalog.FIRST_USER_OID
-                    && catalog.entry(parent).isEmpty()
-                    && !parts.contains(parent)) edit.remove(object.oid());
-        }
-        for (ObjectComment comment : catalog.comments()) {
-            CatalogEntry object = catalog.entry(comment.objectOid()).orElse(null);
-            boolean columnDropped =
-                    comment.column() != 0
-                            && object instanceof TableDefinition table
-                            && table.position(comment.column()) < 0;
-            if (columnDropped || (object == null && !parts.contains(comment.objectOid())))
-                edit.remove(comment.oid());
-        }
-        for (ObjectComment property : catalog.properties()) {
-            int owner = property.objectOid();
-            if (catalog.entry(owner).isEmpty() && !parts.contains(owner))
-                edit.remove(property.oid());
-        }
+        if (!catalog.hasObjectOrPart(ownerOid))
+            for (SchemaObject object : catalog.childrenOf(SchemaObject.class, ownerOid)) {
+                edit.remove(object.oid());
+                removeOrphansOf(object.oid());
+            }
+        if (catalog.wholeOf(ownerOid).isEmpty())
+            catalog.childrenOf(ObjectComment.class, ownerOid)
+                    .forEach(comment -> edit.remove(comment.oid()));
+        else if (catalog.entry(ownerOid).orElse(null) instanceof TableDefinition table)
+            for (ObjectComment comment : catalog.commentsOn(ownerOid))
+                if (comment.column() != 0 && table.position(comment.column()) < 0)
+                    edit.remove(comment.oid());
     }
 
     /// Replaces the words of a property, which is stored like a comment.
@@ -98,8 +96,8 @@ record Comments(SchemaEdit edit) {
     }
 
     void replace(int objectOid, int column, @Nullable String text) {
-        for (ObjectComment old : edit.catalog().comments()) {
-            if (old.objectOid() == objectOid && old.column() == column) edit.remove(old.oid());
+        for (ObjectComment old : edit.catalog().commentsOn(objectOid)) {
+            if (old.column() == column) edit.remove(old.oid());
         }
         if (text != null && !text.isEmpty())
             edit.put(new ObjectComment(edit.newId(), objectOid, column, text));

@@ -1,16 +1,20 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.format.Feature;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.DatabaseAccess;
 import io.capstan.sql.table.transaction.DatabaseRename;
+import io.capstan.sql.table.transaction.StoredLocale;
 import java.util.Optional;
 
 /// CREATE, DROP and ALTER DATABASE ... RENAME. They change keyspaces, so no rollback undoes them.
@@ -21,9 +25,29 @@ record Databases(SchemaEdit edit) {
         Optional<AccessList> owner = new Owners(edit).ofNewDatabase(create.options());
         requireValid(name);
         if (exists(name)) throw DatabaseRename.duplicate(name);
+        DatabaseLocale locale = DatabaseOptions.locale(create.options());
+        boolean hasLanguage = locale.collation() != null;
+        if (hasLanguage)
+            edit.database().store().require(Feature.DATABASE_LOCALES, "a database with a locale");
         Database.create(edit.database().store(), name);
+        if (hasLanguage) setLocale(name, locale);
         owner.ifPresent(
                 list -> new DatabaseAccess(name).changeSeparately(edit.database(), _ -> list));
+    }
+
+    private void setLocale(String name, DatabaseLocale locale) {
+        try {
+            StoredLocale.write(edit.database().named(name), locale);
+        } catch (KvException | SqlException failure) {
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "database \""
+                                    + name
+                                    + "\" exists, but may lack its locale: "
+                                    + failure.getMessage(),
+                            failure)
+                    .withHint("Drop it, and create it again.");
+        }
     }
 
     void rename(String name, String newName) {

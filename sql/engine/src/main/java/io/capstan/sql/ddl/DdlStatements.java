@@ -134,7 +134,7 @@ public final class DdlStatements {
             case Ddl.CommentOnConstraint comment -> new Comments(edit).set(comment);
             case Ddl.CommentOnColumn comment -> new Comments(edit).set(comment);
         }
-        TypeRules.checkSizes(edit.catalog());
+        TypeRules.checkSizes(edit.changes());
         new TypeMentions(edit, edit.namesBefore()).update();
         new StorageUpdate(edit).run();
         new Comments(edit).removeOrphans();

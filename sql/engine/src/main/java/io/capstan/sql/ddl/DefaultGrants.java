@@ -97,8 +97,8 @@ record DefaultGrants(SchemaEdit edit) {
         String user = access.identity().role();
         if (user.equals(RoleGraph.FIRST)
                 && access.roles().policy().isEmpty()
-                && edit.catalog().objects().isEmpty()) return;
-        for (CatalogEntry entry : edit.catalog().entries()) {
+                && !edit.catalog().hasObjects()) return;
+        for (CatalogEntry entry : edit.changes().later(CatalogEntry.class)) {
             CatalogEntry old = before.entry(entry.oid()).orElse(null);
             if (old == null && !entry.equals(SchemaDefinition.TEMPORARY))
                 Securable.of(edit.catalog(), entry)

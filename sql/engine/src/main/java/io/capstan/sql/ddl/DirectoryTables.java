@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 record DirectoryTables(SchemaEdit edit) {
     /// Afterwards the rows of a table that has another keyspace than `before` must be rewritten.
     void update(SqlCatalog before) {
-        for (TableDefinition table : edit.catalog().tables()) {
+        for (TableDefinition table : edit.tablesChangedSince(before)) {
             if (!table.storage().isDirectory()) continue;
             TableDefinition old = (TableDefinition) before.entry(table.oid()).orElse(null);
             if (table.equals(old)) continue;
@@ -41,6 +41,12 @@ record DirectoryTables(SchemaEdit edit) {
 
     private static void requireSupportedType(TablePartitions partitions) {
         TableColumn column = partitions.column().orElse(null);
+        if (column != null
+                && column.type().collation() != null
+                && column.type().collation().isDefault())
+            throw SqlException.unsupported(
+                            "a partition of text with the collation of this database")
+                    .withHint("Give column \"" + column.name() + "\" COLLATE \"C\".");
         if (column == null || partitions.format().isPresent()) return;
         throw SqlException.unsupported("a partition of type " + column.type().displayName())
                 .withDetail(

@@ -1,8 +1,8 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,20 +18,25 @@ final class ForeignKeyIndexes {
 
     private ForeignKeyIndexes() {}
 
-    static void update(SchemaEdit edit) {
-        List<TableDefinition> tables = edit.catalog().tables();
-        Set<Integer> referencedIndexes = new TreeSet<>();
-        tables.forEach(table ->
-                table.foreignKeys().forEach(key -> referencedIndexes.add(key.parentIndexOid())));
-        for (TableDefinition table : tables)
-            table.primaryKey()
-                    .filter(key ->
-                            table.isPartition()
-                                    && !Collections.disjoint(
-                                            edit.catalog().withAncestors(table, key.oid()),
-                                            referencedIndexes))
-                    .ifPresent(key -> referencedIndexes.add(key.oid()));
-        for (TableDefinition table : tables) update(edit, table, needed(table, referencedIndexes));
+    static void update(SchemaEdit edit, SqlCatalog before) {
+        SqlCatalog catalog = edit.catalog();
+        Set<Integer> oids = new TreeSet<>();
+        for (TableDefinition table :
+                catalog.changesSince(before).earlierAndLater(TableDefinition.class)) {
+            oids.add(table.oid());
+            table.foreignKeys().forEach(key -> oids.add(key.parentOid()));
+        }
+        for (TableDefinition table : catalog.among(TableDefinition.class, oids))
+            catalog.withDescendants(table).forEach(below -> oids.add(below.oid()));
+        for (TableDefinition table : catalog.among(TableDefinition.class, oids))
+            update(edit, table, needed(table, catalog));
+    }
+
+    private static boolean isReferenced(
+            TableDefinition table, IndexDefinition key, SqlCatalog catalog) {
+        List<Integer> oids = catalog.withAncestors(table, key.oid());
+        return catalog.referencesToRowsOf(table).stream()
+                .anyMatch(reference -> oids.contains(reference.key().parentIndexOid()));
     }
 
     private static void update(SchemaEdit edit, TableDefinition table, Set<Shape> needed) {
@@ -53,13 +58,13 @@ final class ForeignKeyIndexes {
         if (!updated.equals(table)) edit.putUnchecked(updated);
     }
 
-    private static Set<Shape> needed(TableDefinition table, Set<Integer> referencedIndexes) {
+    private static Set<Shape> needed(TableDefinition table, SqlCatalog catalog) {
         Set<Shape> needed = new LinkedHashSet<>();
         table.foreignKeys()
                 .forEach(key ->
                         needed.add(new Shape(IndexDefinition.Kind.REFERENCING, key.columns())));
         table.primaryKey()
-                .filter(key -> referencedIndexes.contains(key.oid()))
+                .filter(key -> isReferenced(table, key, catalog))
                 .ifPresent(key ->
                         needed.add(new Shape(IndexDefinition.Kind.REFERENCED, key.columns())));
         return needed;

@@ -19,11 +19,12 @@ import java.util.Optional;
 /// A check corresponds to its parent's by name. An index or foreign key names its parent's oid.
 record InheritedParts(SchemaEdit edit) {
     void passOnChanges(SqlCatalog before) {
-        for (TableDefinition table : edit.catalog().tables()) {
+        for (TableDefinition table : edit.tablesChangedSince(before)) {
             if (table.isPartitioned() || !edit.catalog().children(table.oid()).isEmpty())
                 passOn(before, table.oid());
         }
-        for (TableDefinition table : edit.catalog().tables()) announceForeignKeys(before, table);
+        for (TableDefinition table : edit.tablesChangedSince(before))
+            announceForeignKeys(before, table);
     }
 
     private static TableDefinition earlier(SqlCatalog before, TableDefinition table) {

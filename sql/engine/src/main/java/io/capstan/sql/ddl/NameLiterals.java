@@ -4,6 +4,7 @@ import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.CatalogRoutines;
 import io.capstan.sql.type.SqlType;
@@ -97,7 +98,10 @@ final class NameLiterals {
     private static Optional<String> relationName(SqlCatalog catalog, int oid) {
         if (catalog.entry(oid).orElse(null) instanceof RelationDefinition relation)
             return Optional.of(inSchemaOf(relation, relation.name(), catalog));
-        return catalog.tables().stream()
+        return catalog
+                .wholeOf(oid)
+                .flatMap(whole -> catalog.object(TableDefinition.class, whole.oid()))
+                .stream()
                 .flatMap(table ->
                         table.indexes().stream()
                                 .filter(index -> index.oid() == oid)

@@ -21,9 +21,12 @@ import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.TextMeaning;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -42,16 +45,20 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
     }
 
     private void run() {
-        List<Integer> renamed =
-                before.catalog().entries().stream()
+        List<CatalogEntry> changed =
+                edit
+                        .catalog()
+                        .changesSince(before.catalog())
+                        .withAffected()
+                        .earlier(CatalogEntry.class)
+                        .stream()
                         .filter(this::hasOtherNames)
-                        .map(CatalogEntry::oid)
                         .toList();
-        if (renamed.isEmpty()) return;
+        List<Integer> renamed = changed.stream().map(CatalogEntry::oid).toList();
         List<CatalogEntry> users = new ArrayList<>();
-        for (CatalogEntry entry : edit.catalog().entries()) {
-            CatalogEntry old = before.catalog().entry(entry.oid()).orElse(null);
-            if (old == null
+        for (CatalogEntry old : possibleUsers(changed, before.catalog())) {
+            CatalogEntry entry = edit.catalog().entry(old.oid()).orElse(null);
+            if (entry == null
                     || StoredText.in(old, before.catalog()).stream()
                             .noneMatch(text -> isAffected(text, renamed))) continue;
             CatalogEntry updated =
@@ -66,6 +73,19 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
             users.add(old);
         }
         users.forEach(this::requireStillValid);
+    }
+
+    /// The entries whose texts may have one of these names. Only for a relation whose row type
+    /// nothing stores are they known without reading all texts.
+    static Collection<CatalogEntry> possibleUsers(List<CatalogEntry> named, SqlCatalog catalog) {
+        Set<Integer> oids = new TreeSet<>();
+        for (CatalogEntry entry : named) {
+            if (!(entry instanceof RelationDefinition)
+                    || !catalog.usersOfRowType(entry.oid()).isEmpty()) return catalog.entries();
+            oids.add(entry.oid());
+            catalog.usersOf(CatalogEntry.class, entry.oid()).forEach(user -> oids.add(user.oid()));
+        }
+        return catalog.among(CatalogEntry.class, oids);
     }
 
     private boolean isAffected(StoredText text, List<Integer> renamed) {

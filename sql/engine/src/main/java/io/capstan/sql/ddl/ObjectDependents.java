@@ -26,7 +26,6 @@ final class ObjectDependents {
     private final CascadingDrop drop;
     private final ObjectDescriptions descriptions;
     private @Nullable List<ObjectUse> uses;
-    private @Nullable List<ObjectUse> literalUses;
 
     ObjectDependents(SchemaEdit edit, CascadingDrop drop) {
         this.edit = edit;
@@ -53,12 +52,12 @@ final class ObjectDependents {
 
     /// `column` is 0 if the whole object has gone.
     void removeDependents(int oid, int column, String cause) {
-        for (SchemaObject candidate : edit.catalog().objects()) {
+        for (SchemaObject candidate : edit.catalog().dependentsOf(oid)) {
             if (candidate.parentOid() == oid
                     && (column == 0 || candidate.parentColumn() == column)
                     && isPresent(candidate.oid())) remove(List.of(candidate));
         }
-        for (SchemaObject candidate : edit.catalog().objects()) {
+        for (SchemaObject candidate : edit.catalog().dependentsOf(oid)) {
             for (SchemaObject.Dependency dependency : candidate.dependencies()) {
                 if (dependency.oid() == oid && (column == 0 || dependency.column() == column))
                     edit.catalog()
@@ -80,7 +79,7 @@ final class ObjectDependents {
     }
 
     void removeColumnsOfRowType(RelationDefinition removed) {
-        for (TableDefinition table : edit.catalog().tables()) {
+        for (TableDefinition table : edit.catalog().usersOf(TableDefinition.class, removed.oid())) {
             for (TableColumn column : table.columns()) {
                 if (SchemaObject.Dependency.on(column.type()).oid() == removed.oid()
                         && isPresent(table.oid()))
@@ -100,8 +99,7 @@ final class ObjectDependents {
 
     /// Removes what names the relation in a literal, as `nextval('ids')` does.
     void removeMentionsOf(int relationOid, String cause) {
-        if (literalUses == null) literalUses = ObjectUses.ofLiterals(edit.namesBefore());
-        removeUsers(literalUses, relationOid, cause);
+        removeUsers(ObjectUses.ofLiterals(edit.namesBefore(), relationOid), relationOid, cause);
     }
 
     /// Removes the parts of relations that use the object.

@@ -17,6 +17,7 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.AclItem;
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RowPolicy;
@@ -40,6 +41,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -231,7 +233,12 @@ record Policies(SchemaEdit edit) {
     /// After any statement: follows the renames that it has made.
     void followRenames() {
         SqlCatalog before = edit.namesBefore().catalog();
-        for (RowPolicy policy : edit.catalog().objects(RowPolicy.class)) {
+        Set<Integer> oids = new TreeSet<>();
+        for (CatalogEntry changed : edit.changes().withAffected().earlier(CatalogEntry.class))
+            edit.catalog()
+                    .dependentsOf(changed.oid())
+                    .forEach(dependent -> oids.add(dependent.oid()));
+        for (RowPolicy policy : edit.catalog().among(RowPolicy.class, oids)) {
             if (before.entry(policy.oid()).isEmpty()) continue;
             String using = followed(policy, policy.using());
             String check = followed(policy, policy.check());

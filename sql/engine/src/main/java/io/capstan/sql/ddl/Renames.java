@@ -40,7 +40,10 @@ record Renames(SchemaEdit edit) {
                 edit,
                 () -> {
                     change.run();
-                    edit.catalog().tables().forEach(this::updateSequenceNames);
+                    edit.changes()
+                            .withAffected()
+                            .later(TableDefinition.class)
+                            .forEach(this::updateSequenceNames);
                 });
     }
 

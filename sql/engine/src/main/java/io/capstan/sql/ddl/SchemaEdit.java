@@ -9,6 +9,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.RelationDefinition;
@@ -87,6 +88,16 @@ final class SchemaEdit {
         return context.transaction().catalog();
     }
 
+    /// What the statement has changed so far.
+    CatalogChanges changes() {
+        return catalog().changesSince(namesBefore.catalog());
+    }
+
+    /// The new and changed tables, as they are now.
+    List<TableDefinition> tablesChangedSince(SqlCatalog before) {
+        return catalog().changesSince(before).later(TableDefinition.class);
+    }
+
     /// The last catalog whose indexes and constraints the stored rows are known to match.
     SqlCatalog catalogOfStorage() {
         return matchingStorage;
@@ -105,7 +116,8 @@ final class SchemaEdit {
     }
 
     void put(CatalogEntry changed) {
-        CatalogEntry entry = MaterializedViews.entryFor(changed, catalog());
+        CatalogEntry entry =
+                Collations.withDefault(MaterializedViews.entryFor(changed, catalog()), catalog());
         TypeRules.admit(this, entry);
         if (TemporaryEdits.admit(this, entry)) rules.requireForTemporary(entry);
         else rules.requireForEdit(entry);

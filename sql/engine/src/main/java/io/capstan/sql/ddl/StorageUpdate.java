@@ -16,6 +16,8 @@ import io.capstan.sql.table.write.WriteContext;
 import io.capstan.sql.type.LargeValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,17 +51,26 @@ final class StorageUpdate {
     void run() {
         new InheritedParts(edit).passOnChanges(before);
         new TriggerUpkeep(edit, before).run();
-        ForeignKeyIndexes.update(edit);
+        ForeignKeyIndexes.update(edit, before);
         new DirectoryTables(edit).update(before);
         new AvailableTables(edit).update(before);
         context.transaction().lockChangedTables();
         List<TableDefinition> surviving =
-                before.tables().stream()
+                before.among(TableDefinition.class, affectedOids()).stream()
                         .filter(old -> edit.catalog().entry(old.oid()).isPresent())
                         .toList();
         for (TableDefinition old : surviving) update(old, edit.table(old.oid()));
         for (TableDefinition old : surviving) validateForeignKeys(old, edit.table(old.oid()));
         edit.markStorageCurrent();
+    }
+
+    private Set<Integer> affectedOids() {
+        Set<Integer> oids = new TreeSet<>(edit.catalog().changesSince(before).oids());
+        if (recomputation == null) return oids;
+        oids.add(recomputation.tableOid());
+        for (SqlCatalog.Reference reference : edit.catalog().referencesTo(recomputation.tableOid()))
+            oids.add(reference.child().oid());
+        return oids;
     }
 
     private void update(TableDefinition old, TableDefinition table) {

@@ -30,10 +30,11 @@ import org.jspecify.annotations.Nullable;
 record StoredCalls(SchemaEdit edit, CatalogNamespace before) {
     /// Called after the statement has made all its edits.
     void keep() {
-        for (SchemaObject object : edit.catalog().objects())
+        for (SchemaObject object :
+                edit.catalog().changesSince(before.catalog()).later(SchemaObject.class))
             if (!callForm(object)
                     .equals(callForm(before.catalog().entry(object.oid()).orElse(null))))
-                for (CatalogEntry user : before.catalog().entries())
+                for (CatalogEntry user : before.catalog().usersOf(CatalogEntry.class, object.oid()))
                     if (user.oid() != object.oid()) keep(user, object);
     }
 

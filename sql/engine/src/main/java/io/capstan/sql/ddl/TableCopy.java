@@ -154,8 +154,8 @@ record TableCopy(SchemaEdit edit, TableDefinition source, int targetOid) {
     }
 
     void copyComment(int objectOid, int column, int copyOid, int copyColumn) {
-        for (ObjectComment comment : edit.catalog().comments())
-            if (comment.objectOid() == objectOid && comment.column() == column)
+        for (ObjectComment comment : edit.catalog().commentsOn(objectOid))
+            if (comment.column() == column)
                 edit.put(new ObjectComment(edit.newId(), copyOid, copyColumn, comment.text()));
     }
 

@@ -84,8 +84,8 @@ record TableCreation(SchemaEdit edit) {
                 () -> {
                     @Nullable Object[] values = source.next();
                     if (values == null) return null;
-                    @Nullable Object[] row = Arrays.copyOf(values, columnCount + 1);
-                    row[columnCount] = edit.context().newRowId();
+                    @Nullable Object[] row = Arrays.copyOf(values, columnCount + 2);
+                    row[columnCount + 1] = edit.context().newRowId();
                     return row;
                 };
         return new TableBuilder(edit.context(), table).fill(rows, table.storageIds());

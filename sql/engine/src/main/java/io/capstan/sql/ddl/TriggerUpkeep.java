@@ -11,6 +11,8 @@ import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.table.ObjectDescriptions;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,22 +27,39 @@ import org.jspecify.annotations.Nullable;
 ///    old ones.
 record TriggerUpkeep(SchemaEdit edit, SqlCatalog before) {
     void run() {
-        for (TriggerDefinition trigger : edit.catalog().objects(TriggerDefinition.class)) {
+        for (TriggerDefinition trigger : affectedTriggers()) {
             if (!(edit.catalog().entry(trigger.relationOid()).orElse(null)
                     instanceof TableDefinition table)) continue;
             if (before.entry(table.oid()).orElse(null) instanceof TableDefinition old
                     && !old.equals(table)) follow(trigger, old, table);
             if (trigger.origin() != 0) checkCopy(trigger, table);
         }
-        for (TriggerDefinition trigger : edit.catalog().objects(TriggerDefinition.class))
+        for (TriggerDefinition trigger : affectedTriggers())
             if (trigger.origin() == 0) passOn(trigger);
-        for (TableDefinition table : edit.catalog().tables()) {
+        for (TableDefinition table : affectedTables()) {
             if (!table.storage().isTemporary()
                     && !table.hasCells()
                     && !TriggerDefinition.of(before, table.oid())
                             .equals(TriggerDefinition.of(edit.catalog(), table.oid())))
                 edit.change().excludeWriters(table);
         }
+    }
+
+    private List<TableDefinition> affectedTables() {
+        return edit.catalog().changesSince(before).withAffected().later(TableDefinition.class);
+    }
+
+    /// With those of the tables above and below.
+    private List<TriggerDefinition> affectedTriggers() {
+        SqlCatalog catalog = edit.catalog();
+        Set<Integer> oids = new TreeSet<>();
+        for (TableDefinition table : affectedTables())
+            for (List<TableDefinition> related :
+                    List.of(catalog.ancestors(table), catalog.withDescendants(table)))
+                for (TableDefinition each : related)
+                    TriggerDefinition.of(catalog, each.oid())
+                            .forEach(trigger -> oids.add(trigger.oid()));
+        return catalog.among(TriggerDefinition.class, oids);
     }
 
     private void follow(TriggerDefinition trigger, TableDefinition old, TableDefinition table) {

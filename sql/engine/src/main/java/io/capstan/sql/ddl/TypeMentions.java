@@ -30,6 +30,7 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -54,16 +55,26 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before, boolean isNewText)
 
     /// Called after the statement has made all its edits.
     void update() {
-        if (before.catalog().entries().stream()
-                .noneMatch(old -> isSpelledDifferently(old) || hasOtherFields(old))) return;
-        for (CatalogEntry old : before.catalog().entries()) {
+        List<CatalogEntry> changed =
+                edit.catalog()
+                        .changesSince(before.catalog())
+                        .withAffected()
+                        .earlier(CatalogEntry.class);
+        List<CatalogEntry> renamed = changed.stream().filter(this::isSpelledDifferently).toList();
+        Collection<CatalogEntry> users =
+                changed.stream().anyMatch(this::hasOtherFields)
+                        ? before.catalog().entries()
+                        : NameUpdates.possibleUsers(renamed, before.catalog());
+        for (CatalogEntry old : users) {
             CatalogEntry now = edit.catalog().entry(old.oid()).orElse(null);
             if (now == null) continue;
             CatalogEntry updated = StoredText.map(now, edit.catalog(), this::updated);
             if (!updated.equals(now)) edit.putUnchecked(updated);
         }
         // Policies and triggers follow renamed columns later.
-        for (CatalogEntry entry : edit.catalog().entries())
+        for (CatalogEntry entry :
+                edit.catalog()
+                        .among(CatalogEntry.class, users.stream().map(CatalogEntry::oid).toList()))
             if (!(entry instanceof RowPolicy || entry instanceof TriggerDefinition))
                 requireStillValid(entry);
     }
@@ -93,7 +104,7 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before, boolean isNewText)
         CatalogEntry now = edit.catalog().entry(old.oid()).orElse(null);
         if (now == null || fieldNames(now).equals(fieldNames(old))) return false;
         return old instanceof CompositeDefinition
-                || edit.catalog().entries().stream()
+                || edit.catalog().usersOfRowType(old.oid()).stream()
                         .filter(entry -> !(entry instanceof ViewDefinition))
                         .flatMap(entry ->
                                 entry instanceof DomainDefinition domain

@@ -4,6 +4,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CatalogTypes;
 import io.capstan.sql.schema.CompositeDefinition;
@@ -58,13 +59,14 @@ final class TypeRules {
                             "A relation has an associated type of the same name, so you must use a name that doesn't conflict with any existing type.");
         }
         requireNoCycle(entry, relation.name(), RowTypes.oid(relation.oid()));
-        if (changesFields(catalog.entry(entry.oid()).orElse(null), entry))
+        if (changesFields(catalog.entry(entry.oid()).orElse(null), entry)
+                && !catalog.usersOfRowType(entry.oid()).isEmpty())
             requireUnused(edit, "table", relation.name(), RowTypes.oid(relation.oid()));
     }
 
     /// Called after the statement has made all its edits.
-    static void checkSizes(SqlCatalog catalog) {
-        for (CatalogEntry entry : catalog.entries()) {
+    static void checkSizes(CatalogChanges changes) {
+        for (CatalogEntry entry : changes.later(CatalogEntry.class)) {
             int parts = 0;
             for (TableColumn column : CatalogTypes.columnsOf(entry))
                 parts = limited(parts + countParts(column.type(), 1), 0);

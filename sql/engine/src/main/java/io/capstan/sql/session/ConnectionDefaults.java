@@ -3,10 +3,12 @@ package io.capstan.sql.session;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.DatabaseAccess;
+import io.capstan.sql.table.transaction.StoredLocale;
 import io.capstan.sql.table.transaction.StoredSettings;
 import io.capstan.sql.table.transaction.StoredSettings.Entry;
 import java.util.ArrayList;
@@ -48,12 +50,20 @@ final class ConnectionDefaults {
             retryAtMicros = 0; // A session that is open already is refused each statement.
             throw refusal;
         }
+        if (retryAtMicros == NEVER) follow(StoredLocale.in(own));
         Map<String, String> values = new LinkedHashMap<>();
         for (String role : List.of("", context.activity().user()))
             for (List<Entry> entries : List.of(shared, own))
                 for (Entry entry : entries)
                     if (entry.role().equals(role)) values.put(entry.name(), entry.value());
         values.forEach(this::apply);
+    }
+
+    /// A statement without tables does not verify the node's catalog, but may compare text.
+    private void follow(DatabaseLocale locale) {
+        if (!locale.equals(DatabaseLocale.CODE_POINTS))
+            context.settings().showLocale(locale.sortLocale(), locale.characterLocale());
+        context.database().requireCachedLocale(locale);
     }
 
     /// Whether [#beforeStatement] has nothing to do.

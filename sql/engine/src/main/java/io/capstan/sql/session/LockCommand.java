@@ -58,8 +58,16 @@ record LockCommand(SessionContext context, Command.Lock lock) {
         if (relation instanceof TableDefinition table && lock.mode().excludesWriters())
             requireExcludableWriters(table);
         if (!(relation instanceof ViewDefinition view)) return;
-        for (RelationDefinition other : context.names().catalogWithKeyValueTables().relations()) {
-            if (view.reads(other.oid()) && canLock(other)) add(other, view.oid(), relations);
+        for (RelationDefinition other :
+                context.names()
+                        .catalogWithKeyValueTables()
+                        .among(
+                                RelationDefinition.class,
+                                view.dependencies().stream()
+                                        .map(ViewDefinition.Dependency::oid)
+                                        .sorted()
+                                        .toList())) {
+            if (canLock(other)) add(other, view.oid(), relations);
         }
     }
 

@@ -55,7 +55,7 @@ public final class NodeRefresh {
         for (String name : names) {
             Database database = databases.apply(name);
             if (visitsAll
-                    || database.cachedCatalog().tables().stream()
+                    || database.cachedCatalog().tablesWithPolicy().stream()
                             .anyMatch(LocalSequences::worksAlone))
                 attempt(() -> {
                     database.refreshCatalog(Consistency.EVENTUAL);

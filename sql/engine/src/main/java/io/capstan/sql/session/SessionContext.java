@@ -529,6 +529,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
+    public @Nullable Long rowVersion() {
+        return state.rowVersion();
+    }
+
+    @Override
     public Bytes newRowId() {
         return rowIds.next(deadline.startMicros());
     }

@@ -26,6 +26,7 @@ import io.capstan.sql.relation.CursorPositions;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.View;
+import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RoutineDefinition;
@@ -200,8 +201,8 @@ final class SessionValues
     }
 
     @Override
-    public List<ObjectUse> objectUses() {
-        return ObjectUses.withRelations(context.namesForFunction());
+    public List<ObjectUse> objectUses(List<Integer> relationOids) {
+        return ObjectUses.withRelations(context.namesForFunction(), relationOids);
     }
 
     @Override
@@ -224,6 +225,11 @@ final class SessionValues
     @Override
     public <T> T service(Class<T> type) {
         return type.cast(this);
+    }
+
+    @Override
+    public Optional<DatabaseLocale> localeOf(String name) {
+        return context.shown().localeOf(name);
     }
 
     @Override

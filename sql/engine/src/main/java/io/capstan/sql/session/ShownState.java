@@ -3,13 +3,17 @@ package io.capstan.sql.session;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.schema.PolicyConstraint;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.statistics.StatisticsSummary;
+import io.capstan.sql.table.transaction.StoredLocale;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// needed, and then kept, so that all rows of a statement agree.
 final class ShownState {
     private final SessionContext context;
+    private final Map<String, Optional<DatabaseLocale>> locales = new TreeMap<>();
     private @Nullable SqlCatalog catalog;
     private @Nullable Map<Integer, StatisticsSummary> statistics;
     private @Nullable ClusterActivity clusterActivity;
@@ -29,6 +34,7 @@ final class ShownState {
     void beginAttempt() {
         catalog = null;
         statistics = null;
+        locales.clear();
     }
 
     void forgetCatalog() {
@@ -75,5 +81,12 @@ final class ShownState {
         if (statistics == null)
             statistics = context.statistics().summaries(context.database().levelAtHand());
         return statistics;
+    }
+
+    Optional<DatabaseLocale> localeOf(String database) {
+        if (database.equals(context.database().name()))
+            return Optional.of(DatabaseLocale.of(catalog()));
+        return locales.computeIfAbsent(
+                database, name -> StoredLocale.readAtHand(context.database().store(), name));
     }
 }

@@ -11,6 +11,7 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.system.SystemSession.StoredSetting;
 import io.capstan.sql.table.transaction.DatabaseAccess;
+import io.capstan.sql.table.transaction.StoredLocale;
 import io.capstan.sql.table.transaction.StoredSettings;
 import io.capstan.sql.table.transaction.StoredSettings.Entry;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ record StoredSettingCommands(SessionContext context) {
                             : "permission denied");
         // Every name can log in to an insecure cluster.
         if (role.equals(DatabaseAccess.ROLE)
+                || role.equals(StoredLocale.ROLE)
                 || (!role.equals(ALL_ROLES) && context.policy().isPresent()))
             access.roles().graph().require(role);
     }
@@ -159,7 +161,8 @@ record StoredSettingCommands(SessionContext context) {
         for (StoredSettings place : StoredSettings.all(store())) {
             if (!wanted.test(place)) continue;
             for (Entry entry : read.apply(place))
-                if (!entry.role().equals(DatabaseAccess.ROLE))
+                if (!entry.role().equals(DatabaseAccess.ROLE)
+                        && !entry.role().equals(StoredLocale.ROLE))
                     all.add(
                             new StoredSetting(
                                     Objects.toString(place.database(), ""),

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlErrors;
@@ -13,6 +14,7 @@ import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.TableLocks;
 import io.capstan.sql.table.write.DeferredChecks;
+import io.capstan.sql.type.RowVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -51,6 +53,8 @@ final class TransactionState {
     private @Nullable Long startMicros;
     private @Nullable Long number;
     private boolean revokes;
+    private @Nullable Long rowVersion;
+    private long writingTransactions;
 
     TransactionState(
             Database database,
@@ -129,6 +133,12 @@ final class TransactionState {
     @Nullable Long number(boolean asks) {
         if (number == null && asks) number = database.newTransactionNumber();
         return number;
+    }
+
+    @Nullable Long rowVersion() {
+        if (rowVersion == null && database.store().isKnownToAllow(Feature.ROW_VERSIONS))
+            rowVersion = RowVersions.of(advisoryLocks.token(), ++writingTransactions);
+        return rowVersion;
     }
 
     void requireNotFailed() {
@@ -346,6 +356,7 @@ final class TransactionState {
                             1);
         status = TransactionStatus.IDLE;
         startMicros = null;
+        rowVersion = null;
         number = null;
         revokes = false;
         deferredChecks.close();

@@ -6,24 +6,31 @@ import io.capstan.sql.access.Securable;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RowSecurity;
 import io.capstan.sql.schema.SchemaDefinition;
-import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.RowTypes;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Fills in the owners and privileges in the rows of all system tables, whoever has made the rows,
 /// and hides the rows of `information_schema` about objects on which the user has no privilege.
 record AccessColumns(CatalogObjects objects, List<Column> columns, List<@Nullable Object[]> rows) {
+    private static final List<String> READ_COLUMNS =
+            List.of("oid", "attnum", "table_schema", "table_name", "column_name", "sequence_name");
+
+    /// Whether the rows need this column, even if the query does not.
+    static boolean reads(Column column) {
+        return column.number() <= 2 || READ_COLUMNS.contains(column.name());
+    }
+
     void complete(SchemaDefinition schema, String table) {
         if (schema.equals(CatalogObjects.INFORMATION_SCHEMA)) {
             completeStandardView(table);
@@ -32,7 +39,7 @@ record AccessColumns(CatalogObjects objects, List<Column> columns, List<@Nullabl
         switch (table) {
             case "pg_class" -> fillClasses();
             case "pg_namespace" -> fill("nspowner", "nspacl");
-            case "pg_type" -> fillTypes();
+            case "pg_type" -> fill("typowner", "typacl");
             case "pg_proc" -> fill("proowner", "proacl");
             case "pg_collation" -> fill("collowner", "");
             case "pg_extension" -> fill("extowner", "");
@@ -46,12 +53,14 @@ record AccessColumns(CatalogObjects objects, List<Column> columns, List<@Nullabl
         }
     }
 
-    private void fill(String owner, String acl) {
-        fill(owner, acl, new TreeMap<>());
+    /// A part or row type has the owner of this entry.
+    private int wholeOf(int oid) {
+        return oid < 0
+                ? RowTypes.relationOid(Integer.toUnsignedLong(oid))
+                : catalog().wholeOf(oid).map(CatalogEntry::oid).orElse(oid);
     }
 
-    /// `wholes` has the object whose owner a part has, by the part's oid.
-    private void fill(String ownerColumn, String aclColumn, Map<Integer, Integer> wholes) {
+    private void fill(String ownerColumn, String aclColumn) {
         int oid = at("oid");
         int owner = at(ownerColumn);
         int acl = at(aclColumn);
@@ -59,17 +68,13 @@ record AccessColumns(CatalogObjects objects, List<Column> columns, List<@Nullabl
             int id = number(row, oid);
             if (id >= 0 && id < SqlCatalog.FIRST_USER_OID && id != SchemaDefinition.PUBLIC.oid())
                 continue;
-            row[owner] =
-                    (long) RoleGraph.oid(Securable.ownerOf(catalog(), wholes.getOrDefault(id, id)));
+            row[owner] = (long) RoleGraph.oid(Securable.ownerOf(catalog(), wholeOf(id)));
             if (acl >= 0) row[acl] = acl(Securable.listOf(catalog(), id));
         }
     }
 
     private void fillClasses() {
-        Map<Integer, Integer> wholes = parts();
-        for (TableDefinition table : catalog().tables())
-            table.indexes().forEach(index -> wholes.put(index.oid(), table.oid()));
-        fill("relowner", "relacl", wholes);
+        fill("relowner", "relacl");
         int enabled = at("relrowsecurity");
         int forced = at("relforcerowsecurity");
         for (@Nullable Object[] row : rows) {
@@ -79,30 +84,8 @@ record AccessColumns(CatalogObjects objects, List<Column> columns, List<@Nullabl
         }
     }
 
-    private void fillTypes() {
-        Map<Integer, Integer> wholes = parts();
-        int oid = at("oid");
-        int relation = at("typrelid");
-        int array = at("typarray");
-        for (@Nullable Object[] row : rows) {
-            if (catalog().object(RelationDefinition.class, number(row, relation)).isEmpty())
-                continue;
-            wholes.put(number(row, oid), number(row, relation));
-            wholes.put(number(row, array), number(row, relation));
-        }
-        fill("typowner", "typacl", wholes);
-    }
-
-    private Map<Integer, Integer> parts() {
-        Map<Integer, Integer> wholes = new TreeMap<>();
-        for (SchemaObject object : catalog().objects())
-            object.partOids().forEach(part -> wholes.put(part, object.oid()));
-        return wholes;
-    }
-
     private void fillAttributes() {
-        if (catalog().objects(AccessList.class).stream().allMatch(list -> list.parentColumn() == 0))
-            return;
+        if (!catalog().hasObjects()) return;
         int relation = at("attrelid");
         int column = at("attnum");
         int acl = at("attacl");
@@ -200,7 +183,8 @@ record AccessColumns(CatalogObjects objects, List<Column> columns, List<@Nullabl
     }
 
     private int at(String column) {
-        return columns.stream().map(Column::name).toList().indexOf(column);
+        for (int i = 0; i < columns.size(); i++) if (columns.get(i).name().equals(column)) return i;
+        return -1;
     }
 
     private static int number(@Nullable Object[] row, int position) {

@@ -3,11 +3,10 @@ package io.capstan.sql.system;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.CatalogEntry;
-import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
-import io.capstan.sql.schema.ForeignKey;
-import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.CompositeDefinition;
 import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
@@ -18,34 +17,65 @@ import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SqlPrivilege;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Lists and finds the objects that a session sees: the user's and those of the system schemas.
-record CatalogObjects(SystemSession session, SqlCatalog catalog) {
+///
+/// @param listedOids the only entries and built-in relations that its lists have; null for all
+record CatalogObjects(
+        SystemSession session, SqlCatalog catalog, @Nullable Set<Integer> listedOids) {
     static final SchemaDefinition PG_CATALOG = new SchemaDefinition(Oids.PG_CATALOG, "pg_catalog");
     static final SchemaDefinition INFORMATION_SCHEMA =
             new SchemaDefinition(Oids.INFORMATION_SCHEMA, "information_schema");
 
     static CatalogObjects of(SystemSession session) {
-        return new CatalogObjects(session, session.catalog());
+        return new CatalogObjects(session, session.catalog(), null);
     }
 
     static CatalogObjects of(FunctionContext context) {
         return of(context.service(SystemSession.class));
     }
 
+    CatalogObjects listingOnly(Set<Integer> oids) {
+        return new CatalogObjects(session, catalog, oids);
+    }
+
+    CatalogObjects listingAll() {
+        return new CatalogObjects(session, catalog, null);
+    }
+
+    <T> Stream<T> entries(Class<T> type) {
+        return (listedOids == null ? catalog.objects(type) : catalog.among(type, listedOids))
+                .stream();
+    }
+
+    Stream<RelationInfo> builtInRelations() {
+        return listedOids == null
+                ? SystemCatalog.RELATIONS.stream()
+                : listedOids.stream().flatMap(SystemCatalog::withOid);
+    }
+
+    List<ObjectUse> uses() {
+        return session.objectUses(
+                entries(RelationDefinition.class).map(CatalogEntry::oid).toList());
+    }
+
     Stream<SchemaDefinition> schemas() {
-        return Stream.concat(Stream.of(PG_CATALOG, INFORMATION_SCHEMA), catalog.schemas().stream());
+        return Stream.concat(
+                Stream.of(PG_CATALOG, INFORMATION_SCHEMA), entries(SchemaDefinition.class));
     }
 
     Stream<RelationInfo> relations() {
         return Stream.concat(
-                SystemCatalog.RELATIONS.stream(),
+                builtInRelations(),
                 Stream.concat(
                         Stream.concat(defined(RelationInfo.class), indexes()),
-                        UserTypeTables.relations(catalog)));
+                        UserTypeTables.relations(this)));
     }
 
     Stream<RelationInfo.Table> tables() {
@@ -58,8 +88,8 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
 
     /// The views, and the materialized ones as if they were views.
     Stream<RelationInfo.View> storedQueries() {
-        return catalog.storedQueries().stream()
-                .map(view -> new RelationInfo.View(catalog.schema(view.schemaOid()), view));
+        return entries(RelationDefinition.class)
+                .flatMap(relation -> storedQuery(relation.oid()).stream());
     }
 
     Optional<RelationInfo.View> storedQuery(long oid) {
@@ -80,11 +110,14 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
     }
 
     Optional<SchemaDefinition> schema(long oid) {
-        return schemas().filter(schema -> schema.oid() == oid).findFirst();
+        return around(oid).schemas().filter(schema -> schema.oid() == oid).findFirst();
     }
 
     Optional<SchemaDefinition> schema(String name) {
-        return schemas().filter(schema -> schema.name().equals(name)).findFirst();
+        return Stream.concat(
+                        Stream.of(PG_CATALOG, INFORMATION_SCHEMA), catalog.schema(name).stream())
+                .filter(schema -> schema.name().equals(name))
+                .findFirst();
     }
 
     /// The table with this oid, which must exist.
@@ -96,25 +129,11 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
         if (catalog.entry((int) oid).orElse(null) instanceof RelationDefinition definition) {
             return Optional.of(info(definition));
         }
-        return SystemCatalog.RELATIONS.stream()
-                .filter(relation -> relation.oid() == oid)
-                .findFirst()
-                .or(() ->
-                        tablesWithPart(oid)
-                                .flatMap(RelationInfo.Table::indexes)
-                                .filter(index -> index.oid() == oid)
-                                .findFirst())
-                .or(() ->
-                        UserTypeTables.relations(catalog)
-                                .filter(type -> type.oid() == oid)
-                                .findFirst());
+        return around(oid).relations().filter(relation -> relation.oid() == oid).findFirst();
     }
 
     Optional<ConstraintInfo> constraint(long oid) {
-        return tablesWithPart(oid)
-                .flatMap(ConstraintInfo::of)
-                .filter(constraint -> constraint.oid() == oid)
-                .findFirst();
+        return around(oid).constraints().filter(constraint -> constraint.oid() == oid).findFirst();
     }
 
     Optional<RelationInfo> relation(QualifiedName name) {
@@ -178,8 +197,7 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
     private Optional<RelationInfo> relation(String schemaName, String name) {
         SchemaDefinition schema = catalog.schema(schemaName).orElse(null);
         if (schema == null) {
-            return SystemCatalog.RELATIONS.stream()
-                    .filter(relation -> relation.name().equals(name))
+            return SystemCatalog.named(name)
                     .filter(relation -> relation.schema().name().equals(schemaName))
                     .findFirst();
         }
@@ -187,38 +205,20 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
                 .map(this::info)
                 .or(() -> catalog.index(schema.oid(), name).map(this::indexInfo))
                 .or(() ->
-                        UserTypeTables.relations(catalog)
-                                .filter(type ->
-                                        type.schema().equals(schema) && type.name().equals(name))
-                                .findFirst());
+                        catalog.named(CompositeDefinition.class, schema.oid(), name).stream()
+                                .findFirst()
+                                .flatMap(type -> relation(type.relationOid())));
     }
 
-    /// The table that has this index or constraint, if any. It runs once per row of some queries.
-    private Stream<RelationInfo.Table> tablesWithPart(long oid) {
-        for (CatalogEntry entry : catalog.entries()) {
-            if (entry instanceof TableDefinition table && hasPart(table, oid)) {
-                return Stream.of(table(table.oid()));
-            }
-        }
-        return Stream.empty();
-    }
-
-    private static boolean hasPart(TableDefinition table, long oid) {
-        boolean found = false;
-        for (IndexDefinition index : table.allIndexes()) {
-            found |= index.oid() == oid || index.constraintOid() == oid;
-        }
-        for (CheckConstraint check : table.checks()) {
-            found |= check.oid() == oid;
-        }
-        for (ForeignKey key : table.foreignKeys()) {
-            found |= key.oid() == oid;
-        }
-        return found;
+    /// Lists only the entry with this oid or part.
+    CatalogObjects around(long oid) {
+        return listingOnly(
+                Collections.singleton(
+                        catalog.wholeOf((int) oid).map(CatalogEntry::oid).orElse((int) oid)));
     }
 
     private <T> Stream<T> defined(Class<T> type) {
-        return catalog.relations().stream()
+        return entries(RelationDefinition.class)
                 .map(this::info)
                 .filter(type::isInstance)
                 .map(type::cast);

@@ -81,6 +81,7 @@ record CollationInfo(SchemaDefinition schema, CollationDefinition definition)
     /// Empty for the default.
     static Optional<CollationInfo> of(CatalogObjects objects, SqlType type) {
         return Optional.ofNullable(type.collation())
+                .filter(collation -> !collation.isDefault())
                 .flatMap(collation -> find(objects, collation.oid()));
     }
 

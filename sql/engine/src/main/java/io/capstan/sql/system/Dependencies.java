@@ -5,18 +5,21 @@ import static io.capstan.sql.type.SqlType.INT4;
 import static io.capstan.sql.type.SqlType.OID;
 
 import io.capstan.sql.schema.ExtensionType;
+import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectUse;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.SchemaObjectKind;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// `pg_depend`, by which `pg_dump` orders its output. Like PostgreSQL, it leaves out what depends
 /// on built-in objects.
@@ -32,7 +35,7 @@ final class Dependencies {
 
     private final CatalogObjects objects;
     private final SqlCatalog catalog;
-    private final Map<Integer, Address> addresses = new LinkedHashMap<>();
+
     private final Set<Row> rows = new LinkedHashSet<>();
 
     private Dependencies(CatalogObjects objects) {
@@ -54,8 +57,7 @@ final class Dependencies {
     }
 
     private Stream<Row> all() {
-        noteAddresses();
-        catalog.relations()
+        objects.entries(RelationDefinition.class)
                 .forEach(relation ->
                         add(relation(relation.oid(), 0), relation.schemaOid(), 0, NORMAL));
         objects.sequences().forEach(this::addOwner);
@@ -63,31 +65,29 @@ final class Dependencies {
         objects.indexes().forEach(this::addIndex);
         objects.constraints().forEach(this::addConstraint);
         objects.storedQueries().forEach(this::addView);
-        catalog.objects().forEach(this::addObject);
         if (!catalog.objects(ExtensionType.class).isEmpty()) {
             FunctionInfo.all(objects).forEach(each -> addMember(SchemaObjectKind.FUNCTION, each));
             FunctionInfo.operators(objects)
                     .forEach(each -> addMember(SchemaObjectKind.OPERATOR, each));
         }
-        objects.session().objectUses().forEach(this::addUse);
+        objects.entries(SchemaObject.class).forEach(this::addObject);
+        objects.uses().forEach(this::addUse);
         return rows.stream();
     }
 
-    private void noteAddresses() {
-        catalog.schemas().forEach(schema -> note(Oids.PG_NAMESPACE, schema.oid()));
-        catalog.relations().forEach(relation -> note(Oids.PG_CLASS, relation.oid()));
-        objects.indexes().forEach(index -> note(Oids.PG_CLASS, index.oid()));
-        objects.constraints().forEach(constraint -> note(Oids.PG_CONSTRAINT, constraint.oid()));
-        for (SchemaObject object : catalog.objects()) {
-            if (object.kind() == SchemaObjectKind.PROPERTY) continue;
-            note(object.kind().systemTableOid(), object.oid());
+    private @Nullable Address find(int oid) {
+        return switch (catalog.wholeOf(oid).orElse(null)) {
+            case null -> null;
+            case ObjectComment _ -> null;
+            case SchemaDefinition _ -> new Address(Oids.PG_NAMESPACE, oid, 0);
             // Whatever needs a part, such as an array type, needs the whole.
-            object.partOids().forEach(part -> addresses.putIfAbsent(part, address(object)));
-        }
-    }
-
-    private void note(int systemTable, int oid) {
-        addresses.put(oid, new Address(systemTable, oid, 0));
+            case SchemaObject object ->
+                    object.kind() == SchemaObjectKind.PROPERTY ? null : address(object);
+            case TableDefinition table
+                    when table.oid() != oid && table.constraintOids().containsValue(oid) ->
+                    new Address(Oids.PG_CONSTRAINT, oid, 0);
+            case RelationDefinition _ -> relation(oid, 0);
+        };
     }
 
     private void addOwner(RelationInfo.Sequence sequence) {
@@ -209,7 +209,7 @@ final class Dependencies {
     }
 
     private void add(Address object, int oid, int column, char type) {
-        Address whole = addresses.get(oid);
+        Address whole = find(oid);
         if (whole != null)
             rows.add(new Row(object, new Address(whole.systemTable(), whole.oid(), column), type));
     }

@@ -57,7 +57,9 @@ record DisabledTrigger(
     }
 
     static Optional<DisabledTrigger> find(CatalogObjects objects, long oid) {
-        return all(objects).filter(trigger -> trigger.oid() == oid).findFirst();
+        return all(objects.around(oid & Integer.MAX_VALUE))
+                .filter(trigger -> trigger.oid() == oid)
+                .findFirst();
     }
 
     String sql() {

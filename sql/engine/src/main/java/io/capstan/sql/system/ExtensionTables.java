@@ -34,8 +34,7 @@ final class ExtensionTables {
         int schema = SchemaDefinition.PUBLIC.oid();
         boolean isInitial =
                 objects.catalog().entry(schema).isPresent()
-                        && objects.catalog().comments().stream()
-                                .noneMatch(comment -> comment.objectOid() == schema);
+                        && objects.catalog().commentsOn(schema).isEmpty();
         return Stream.concat(
                 Stream.of(
                         comment(

@@ -74,7 +74,7 @@ final class PartitionTables {
                         "pg_partitioned_table",
                         3350,
                         objects ->
-                                objects.catalog().tables().stream()
+                                objects.entries(TableDefinition.class)
                                         .filter(TableDefinition::isPartitioned))
                 .column("partrelid", OID, TableDefinition::oid)
                 .column(

@@ -48,7 +48,7 @@ final class PolicyTables {
     }
 
     private static Stream<RowPolicy> policies(CatalogObjects objects) {
-        return objects.catalog().objects(RowPolicy.class).stream();
+        return objects.entries(RowPolicy.class);
     }
 
     private static @Nullable String shown(

@@ -24,6 +24,7 @@ import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.system.RelationInfo.Sequence;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -210,7 +211,12 @@ final class RelationTables {
     }
 
     private static SystemTable<?> pgDescription() {
-        return inPgCatalog("pg_description", 2609, objects -> objects.catalog().comments().stream())
+        return inPgCatalog(
+                        "pg_description",
+                        2609,
+                        objects ->
+                                objects.entries(ObjectComment.class)
+                                        .filter(comment -> !ObjectProperty.isStoredIn(comment)))
                 .column("objoid", OID, ObjectComment::objectOid)
                 .lookup("classoid", OID, CatalogObjects::systemTableOf)
                 .column("objsubid", INT4, ObjectComment::column)
@@ -269,5 +275,13 @@ final class RelationTables {
     /// The catalog gives a default no oid, so this derives one from its column.
     static long defaultOid(int relationOid, int column) {
         return Integer.toUnsignedLong((relationOid << COLUMN_NUMBER_BITS) + column);
+    }
+
+    /// [#defaultOid] loses the highest bits of the relation's oid.
+    static IntStream possibleRelationsOfDefault(long oid) {
+        return IntStream.range(0, 1 << COLUMN_NUMBER_BITS)
+                .map(high ->
+                        (high << (Integer.SIZE - COLUMN_NUMBER_BITS))
+                                | ((int) oid >>> COLUMN_NUMBER_BITS));
     }
 }

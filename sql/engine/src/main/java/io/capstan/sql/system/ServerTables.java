@@ -11,13 +11,17 @@ import static io.capstan.sql.type.SqlType.TEXT;
 import static io.capstan.sql.type.SqlType.XID;
 
 import io.capstan.sql.access.RoleGraph;
+import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.system.SystemSession.Setting;
 import io.capstan.sql.system.SystemSession.StoredSetting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The tables of `pg_catalog` about databases, roles, settings and storage.
 final class ServerTables {
@@ -53,18 +57,31 @@ final class ServerTables {
                 .column("datname", NAME, name -> name)
                 .constant("datdba", OID, Oids.OWNER)
                 .constant("encoding", INT4, UTF8)
-                .constant("datlocprovider", CHAR, 'c')
+                .lookup("datlocprovider", CHAR, ofLocale(DatabaseLocale::provider))
                 .flags(false, "datistemplate")
                 .flags(true, "datallowconn")
                 .constant("datconnlimit", INT4, -1)
                 .constant("datfrozenxid", XID, 0)
                 .constant("datminmxid", XID, 0)
                 .constant("dattablespace", OID, Oids.DEFAULT_TABLESPACE)
-                .constant("datcollate", TEXT, "C")
-                .constant("datctype", TEXT, "C.UTF-8")
-                .nulls(TEXT, "daticulocale", "datcollversion")
+                .lookup("datcollate", TEXT, ofLocale(DatabaseLocale::sortLocale))
+                .lookup("datctype", TEXT, ofLocale(DatabaseLocale::characterLocale))
+                .lookup(
+                        "daticulocale",
+                        TEXT,
+                        ofLocale(
+                                locale -> locale.icuLocale().isEmpty() ? null : locale.icuLocale()))
+                .nulls(TEXT, "datcollversion")
                 .nulls(ACLITEM.array(), "datacl")
                 .build();
+    }
+
+    private static BiFunction<CatalogObjects, String, @Nullable Object> ofLocale(
+            Function<DatabaseLocale, @Nullable Object> getter) {
+        return (objects, database) -> {
+            DatabaseLocale locale = objects.session().localeOf(database).orElse(null);
+            return locale == null ? null : getter.apply(locale);
+        };
     }
 
     private record Scope(String database, String role) {}

@@ -12,6 +12,7 @@ import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.AclItem;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.syntax.PrivilegeClass;
@@ -190,7 +191,7 @@ final class StandardPrivilegeViews {
     }
 
     private static Stream<Granted> granted(CatalogObjects objects, PrivilegeClass kind) {
-        return objects.catalog().entries().stream()
+        return objects.entries(CatalogEntry.class)
                 .flatMap(entry ->
                         Securable.of(objects.catalog(), entry)
                                 .filter(object -> object.kind() == kind)
@@ -200,7 +201,7 @@ final class StandardPrivilegeViews {
     }
 
     private static Stream<Granted> onColumns(CatalogObjects objects) {
-        return objects.catalog().relations().stream()
+        return objects.entries(RelationDefinition.class)
                 .flatMap(relation -> {
                     Securable object = Securable.of(objects.catalog(), relation).orElseThrow();
                     return AccessColumns.columnsOf(relation).stream()

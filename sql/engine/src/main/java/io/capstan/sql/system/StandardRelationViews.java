@@ -126,7 +126,7 @@ final class StandardRelationViews {
                         "collation_catalog",
                         NAME,
                         (objects, row) ->
-                                row.type().collation() == null
+                                CollationInfo.of(objects, row.type()).isEmpty()
                                         ? null
                                         : objects.session().database())
                 .lookup(

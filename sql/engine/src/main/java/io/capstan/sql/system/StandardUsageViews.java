@@ -69,7 +69,7 @@ final class StandardUsageViews {
     }
 
     private static Stream<ViewUse> viewUses(CatalogObjects objects) {
-        return objects.session().objectUses().stream()
+        return objects.uses().stream()
                 .filter(use -> use.part() == ObjectUse.Part.VIEW)
                 .flatMap(use ->
                         objects.relation(use.usedOid()).stream()

@@ -121,7 +121,7 @@ final class SummaryViews {
     /// One read fetches the values of all sequences that the user may read.
     private static Stream<SequenceState> sequenceStates(CatalogObjects objects) {
         List<SequenceDefinition> readable =
-                objects.catalog().sequences().stream().filter(objects::mayRead).toList();
+                objects.entries(SequenceDefinition.class).filter(objects::mayRead).toList();
         Map<Integer, Long> lastValues = objects.session().lastValues(readable);
         return objects.sequences()
                 .map(sequence -> new SequenceState(sequence, lastValues.get(sequence.oid())));

@@ -3,8 +3,13 @@ package io.capstan.sql.system;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.relation.Relation;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The relations of `pg_catalog` and `information_schema`.
 public final class SystemCatalog {
@@ -14,7 +19,25 @@ public final class SystemCatalog {
 
     static final List<RelationInfo> RELATIONS = TABLES.stream().map(SystemTable::info).toList();
 
+    private static final Map<Integer, List<RelationInfo>> BY_OID = relationsBy(RelationInfo::oid);
+    private static final Map<String, List<RelationInfo>> BY_NAME = relationsBy(RelationInfo::name);
+
     private SystemCatalog() {}
+
+    private static <K> Map<K, List<RelationInfo>> relationsBy(Function<RelationInfo, K> key) {
+        Map<K, List<RelationInfo>> groups = new LinkedHashMap<>();
+        for (RelationInfo relation : RELATIONS)
+            groups.computeIfAbsent(key.apply(relation), _ -> new ArrayList<>()).add(relation);
+        return Collections.unmodifiableMap(groups);
+    }
+
+    static Stream<RelationInfo> withOid(int oid) {
+        return BY_OID.getOrDefault(oid, List.of()).stream();
+    }
+
+    static Stream<RelationInfo> named(String name) {
+        return BY_NAME.getOrDefault(name, List.of()).stream();
+    }
 
     public static Optional<Relation> relation(String schema, String name) {
         for (SystemTable<?> table : TABLES) {

@@ -281,9 +281,10 @@ public final class SystemFunctions {
                     SqlState.UNDEFINED_COLUMN, "column \"" + name + "\" of relation", table.name());
         }
         var owner = new SequenceDefinition.Owner(table.oid(), column.get().number());
-        return objects.sequences()
-                .filter(sequence -> owner.equals(sequence.definition().owner()))
+        return objects.catalog().sequencesOf(table.oid()).stream()
+                .filter(sequence -> owner.equals(sequence.owner()))
                 .findFirst()
+                .flatMap(sequence -> objects.relation(sequence.oid()))
                 .map(SchemaMember::qualifiedName);
     }
 
@@ -318,8 +319,8 @@ public final class SystemFunctions {
     }
 
     private static Optional<ObjectComment> comment(CatalogObjects objects, long oid, int column) {
-        return objects.catalog().comments().stream()
-                .filter(comment -> comment.objectOid() == oid && comment.column() == column)
+        return objects.catalog().commentsOn((int) oid).stream()
+                .filter(comment -> comment.column() == column)
                 .findFirst();
     }
 

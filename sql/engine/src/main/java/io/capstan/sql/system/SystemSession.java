@@ -9,6 +9,7 @@ import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.RowPolicy;
@@ -105,6 +106,9 @@ public interface SystemSession extends TypeContext {
     /// The names of all databases.
     List<String> databases();
 
+    /// Empty if the database is down.
+    Optional<DatabaseLocale> localeOf(String database);
+
     List<Setting> settings();
 
     List<StoredSetting> storedSettings();
@@ -135,8 +139,8 @@ public interface SystemSession extends TypeContext {
 
     long nodeStartMicros();
 
-    /// What the definitions of tables and views use.
-    default List<ObjectUse> objectUses() {
+    /// What the definitions of these tables and views use.
+    default List<ObjectUse> objectUses(List<Integer> relationOids) {
         return List.of();
     }
 

@@ -10,11 +10,18 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +40,8 @@ final class SystemTable<T> implements VirtualTable {
     private final List<BiFunction<CatalogObjects, T, @Nullable Object>> getters;
     private final Map<String, @Nullable Object> constants;
 
+    private final List<Integer> keyColumns;
+
     private SystemTable(Builder<T> builder) {
         schema = builder.schema;
         name = builder.name;
@@ -41,6 +50,14 @@ final class SystemTable<T> implements VirtualTable {
         columns = List.copyOf(builder.columns);
         getters = List.copyOf(builder.getters);
         constants = builder.constants;
+        keyColumns =
+                IntStream.range(0, columns.size())
+                        .boxed()
+                        .filter(column -> keyAt(column) != null)
+                        .sorted(
+                                Comparator.comparing(
+                                        column -> Objects.requireNonNull(keyAt(column))))
+                        .toList();
     }
 
     static <T> Builder<T> inPgCatalog(
@@ -75,33 +92,60 @@ final class SystemTable<T> implements VirtualTable {
 
     @Override
     public List<@Nullable Object[]> rows(StatementContext context) {
-        CatalogObjects objects = CatalogObjects.of(context.functions());
+        var all = new BitSet();
+        all.set(0, columns.size());
+        return search(context, all).all();
+    }
+
+    @Override
+    public List<Integer> keyColumns() {
+        return keyColumns;
+    }
+
+    @Nullable SystemKey keyAt(int column) {
+        return SystemKey.of(name, columns.get(column).name());
+    }
+
+    @Override
+    public Search search(StatementContext context, BitSet wanted) {
+        var computed = (BitSet) wanted.clone();
+        for (int i = 0; i < columns.size(); i++)
+            if (AccessColumns.reads(columns.get(i))) computed.set(i);
+        return new SystemTableSearch(this, CatalogObjects.of(context.functions()), computed);
+    }
+
+    /// The rows of the `listed` objects whose value at `position` passes the test.
+    List<@Nullable Object[]> rows(
+            CatalogObjects listed, BitSet wanted, int position, Predicate<@Nullable Object> test) {
+        CatalogObjects objects = listed.listingAll();
         List<@Nullable Object[]> rows = new ArrayList<>();
-        for (T object : source.apply(objects).toList()) {
-            context.functions().checkInterrupt();
-            @Nullable Object[] row = new @Nullable Object[columns.size()];
-            for (int i = 0; i < row.length; i++) {
-                Object value = getters.get(i).apply(objects, object);
-                row[i] = value == null ? null : sqlValue(columns.get(i).type(), value);
-            }
-            rows.add(row);
-        }
-        for (AddedRows added : SystemCatalog.ADDED_ROWS) {
+        Consumer<IntFunction<@Nullable Object>> add =
+                getter -> {
+                    objects.session().checkInterrupt();
+                    if (!test.test(valueAt(position, getter))) return;
+                    @Nullable Object[] row = new @Nullable Object[columns.size()];
+                    for (int i = wanted.nextSetBit(0); i >= 0; i = wanted.nextSetBit(i + 1))
+                        row[i] = valueAt(i, getter);
+                    rows.add(row);
+                };
+        for (T object : source.apply(listed).toList())
+            add.accept(i -> getters.get(i).apply(objects, object));
+        for (AddedRows added : SystemCatalog.ADDED_ROWS)
             if (added.table().equals(name))
-                added.source().apply(objects).forEach(row -> rows.add(values(row)));
-        }
+                added.source()
+                        .apply(listed)
+                        .forEach(row -> add.accept(i -> valueOf(row, columns.get(i).name())));
         new AccessColumns(objects, columns, rows).complete(schema, name);
         return rows;
     }
 
-    private @Nullable Object[] values(AddedRows.Row added) {
-        @Nullable Object[] row = new @Nullable Object[columns.size()];
-        for (int i = 0; i < row.length; i++) {
-            String column = columns.get(i).name();
-            Object value = added.values.getOrDefault(column, constants.get(column));
-            row[i] = value == null ? null : sqlValue(columns.get(i).type(), value);
-        }
-        return row;
+    private @Nullable Object valueOf(AddedRows.Row added, String column) {
+        return added.values.getOrDefault(column, constants.get(column));
+    }
+
+    private @Nullable Object valueAt(int position, IntFunction<@Nullable Object> getter) {
+        Object value = getter.apply(position);
+        return value == null ? null : sqlValue(columns.get(position).type(), value);
     }
 
     RelationInfo info() {

@@ -41,7 +41,7 @@ final class TriggerTables {
     }
 
     private static Stream<TriggerDefinition> definitions(CatalogObjects objects) {
-        return objects.catalog().objects(TriggerDefinition.class).stream();
+        return objects.entries(TriggerDefinition.class);
     }
 
     static Stream<AddedRows.Row> pgTrigger(CatalogObjects objects) {

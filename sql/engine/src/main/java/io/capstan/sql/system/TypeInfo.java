@@ -1,6 +1,7 @@
 package io.capstan.sql.system;
 
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CatalogTypes;
 import io.capstan.sql.schema.CompositeDefinition;
 import io.capstan.sql.schema.DomainDefinition;
@@ -26,7 +27,7 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
     static Stream<TypeInfo> all(CatalogObjects objects) {
         CatalogTypes types = objects.catalog().types();
         Stream<SqlType> defined =
-                objects.catalog().entries().stream()
+                objects.entries(CatalogEntry.class)
                         .flatMap(entry ->
                                 entry instanceof TypeDefinition type
                                         ? Stream.of(types.of(type))

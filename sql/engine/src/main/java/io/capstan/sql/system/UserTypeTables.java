@@ -56,12 +56,12 @@ final class UserTypeTables {
     }
 
     /// Composite types as `pg_class` and `pg_attribute` show them.
-    static Stream<RelationInfo> relations(SqlCatalog catalog) {
-        return catalog.objects(CompositeDefinition.class).stream()
+    static Stream<RelationInfo> relations(CatalogObjects objects) {
+        return objects.entries(CompositeDefinition.class)
                 .map(type ->
                         new RelationInfo.BuiltIn(
                                 type.relationOid(),
-                                catalog.schema(type.schemaOid()),
+                                objects.catalog().schema(type.schemaOid()),
                                 type.name(),
                                 RelationInfo.Kind.COMPOSITE_TYPE,
                                 type.attributes()));
@@ -79,7 +79,7 @@ final class UserTypeTables {
 
     /// `pg_get_constraintdef`, if the oid is that of a domain's check.
     static Optional<String> checkDefinition(DefinitionPrinter printer, long oid) {
-        return checks(printer.objects())
+        return checks(printer.objects().around(oid))
                 .map(DomainCheck::check)
                 .filter(check -> check.oid() == oid)
                 .findFirst()
@@ -95,7 +95,7 @@ final class UserTypeTables {
                         "pg_enum",
                         3501,
                         objects ->
-                                objects.catalog().objects(EnumDefinition.class).stream()
+                                objects.entries(EnumDefinition.class)
                                         .flatMap(type ->
                                                 type.labels().stream()
                                                         .map(label -> new Label(type.oid(), label)))
@@ -200,7 +200,7 @@ final class UserTypeTables {
                 SystemTable.inInformationSchema(
                                 "attributes",
                                 13_025,
-                                objects -> columnsOf(objects, relations(objects.catalog())))
+                                objects -> columnsOf(objects, relations(objects)))
                         .fullName("udt", row -> row.column().relation())
                         .column("attribute_name", SqlType.NAME, row -> row.column().name())
                         .column("ordinal_position", SqlType.INT4, row -> row.column().number())
@@ -238,7 +238,7 @@ final class UserTypeTables {
                         "collation_catalog",
                         SqlType.NAME,
                         (objects, row) ->
-                                type.apply(row).collation() == null
+                                CollationInfo.of(objects, type.apply(row)).isEmpty()
                                         ? null
                                         : objects.session().database())
                 .lookup(
@@ -277,7 +277,7 @@ final class UserTypeTables {
 
     private static Stream<TypeInfo> defined(
             CatalogObjects objects, Class<? extends TypeDefinition> kind) {
-        return objects.catalog().objects(kind).stream()
+        return objects.entries(kind)
                 .map(type -> new TypeInfo(objects, objects.catalog().types().of(type)));
     }
 

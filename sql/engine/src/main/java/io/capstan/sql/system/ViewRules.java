@@ -53,6 +53,6 @@ final class ViewRules {
     }
 
     static Optional<RelationInfo.View> viewOf(CatalogObjects objects, long ruleOid) {
-        return objects.storedQueries().filter(view -> oid(view.oid()) == ruleOid).findFirst();
+        return objects.storedQuery(ruleOid - OID_OFFSET);
     }
 }

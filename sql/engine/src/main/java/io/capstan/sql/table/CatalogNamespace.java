@@ -18,7 +18,6 @@ import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.UserTypes;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.relation.VirtualTable;
-import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CollationDefinition;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
@@ -160,10 +159,10 @@ public final class CatalogNamespace implements Namespace {
 
     /// The catalog as the system tables show it.
     public SqlCatalog catalogWithKeyValueTables() {
-        List<CatalogEntry> entries = new ArrayList<>(keyValueTables());
-        if (entries.isEmpty()) return catalog;
-        entries.addAll(catalog.entries());
-        return new SqlCatalog(catalog.version(), entries);
+        return catalog.withAll(
+                keyValueTables().stream()
+                        .filter(table -> catalog.entry(table.oid()).isEmpty())
+                        .toList());
     }
 
     /// The schemas of the search path that exist.
@@ -208,7 +207,9 @@ public final class CatalogNamespace implements Namespace {
     }
 
     FunctionCatalog functionsAmong(VisibleObjects objects) {
-        return new CatalogOperators(allRoutines()).added(objects);
+        return new CatalogOperators(allRoutines())
+                .added(objects)
+                .withDefault(catalog.types().defaultCollation());
     }
 
     @Override
@@ -427,7 +428,16 @@ public final class CatalogNamespace implements Namespace {
         String schema = catalog.schema(definition.schemaOid()).name();
         return switch (definition) {
             case TableDefinition table ->
-                    new StoredTable(schema, table, lastVisibleColumn, builtIns, this)
+                    new StoredTable(
+                                    schema,
+                                    table,
+                                    lastVisibleColumn,
+                                    new IndexNames(
+                                            builtIns,
+                                            builtIns.functions()
+                                                    .withDefault(
+                                                            catalog.types().defaultCollation())),
+                                    this)
                             .readThrough(past);
             case SequenceDefinition sequence -> new SequenceTable(schema, sequence);
             case ViewDefinition view -> {
@@ -447,6 +457,33 @@ public final class CatalogNamespace implements Namespace {
         };
     }
 
+    /// The planner binds an index among built-in objects, but its keys must have the collation that
+    /// writers give them.
+    private record IndexNames(Namespace builtIns, FunctionCatalog functions) implements Namespace {
+        @Override
+        public Optional<Relation> relation(@Nullable String schema, String name) {
+            return builtIns.relation(schema, name);
+        }
+
+        @Override
+        public TypeContext typeContext() {
+            return builtIns.typeContext();
+        }
+    }
+
+    /// Their keys are in the order of their bytes, whatever the database's collation is.
+    private TableDefinition byCodePoints(TableDefinition keyValueTable) {
+        if (catalog.types().defaultCollation() == null) return keyValueTable;
+        Collation plain =
+                BuiltInCollation.find(each -> each.name().equals("C.utf8"))
+                        .orElseThrow()
+                        .collation();
+        return keyValueTable.withColumns(
+                keyValueTable.columns().stream()
+                        .map(column -> column.withType(column.type().withCollation(plain)))
+                        .toList());
+    }
+
     private Optional<RelationDefinition> definition(String schema, String name) {
         Optional<RelationDefinition> found =
                 catalog.schema(schema).flatMap(in -> catalog.relation(in.oid(), name));
@@ -462,7 +499,7 @@ public final class CatalogNamespace implements Namespace {
             if (KeyspaceNames.belongsToSql(keyspace.name())
                     || keyspace.isOfGateway()
                     || catalog.relation(schema.oid(), keyspace.name()).isPresent()) continue;
-            tables.add(KeyValueRowFormat.definition(keyspace, schema.oid()));
+            tables.add(byCodePoints(KeyValueRowFormat.definition(keyspace, schema.oid())));
         }
         return tables;
     }

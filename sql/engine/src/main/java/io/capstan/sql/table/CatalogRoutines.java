@@ -30,7 +30,7 @@ public record CatalogRoutines(SqlCatalog catalog, FunctionCatalog builtIns, bool
 
     /// The routines of this name in `schema`, or in each schema of the search path that has any.
     List<List<UserRoutine>> named(@Nullable String schema, String name, VisibleObjects visible) {
-        if (catalog.objects().isEmpty()) return List.of();
+        if (!catalog.hasObjects()) return List.of();
         Stream<String> schemas =
                 schema != null
                         ? Stream.of(schema)

@@ -6,9 +6,11 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.type.RowVersions;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.Arrays;
@@ -18,7 +20,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a table that SQL created. The key holds the primary key, or a row id if there is
-/// none. The value holds the format version, then the number and the value of each column.
+/// none. The value holds the format version, then the number and the value of each column, and last
+/// those of the row's [version][RowVersions].
 ///
 /// A reader skips numbers that it does not know, and uses a column's missing value if its number is
 /// absent. So adding or dropping a column rewrites no row.
@@ -36,7 +39,8 @@ final class ColumnRowFormat implements RowFormat {
         this.primaryKey = table.primaryKey().map(index -> KeyFormat.of(table, index)).orElse(null);
         this.prefix = StorageKeys.prefix(table.storage().id());
         this.positionByNumber = new int[table.lastColumnNumber() + 1];
-        this.missingValues = new Object[table.columns().size() + (primaryKey == null ? 1 : 0)];
+        this.missingValues = new Object[table.columns().size() + (primaryKey == null ? 2 : 1)];
+
         Arrays.fill(positionByNumber, -1);
         for (int i = 0; i < table.columns().size(); i++) {
             positionByNumber[table.columns().get(i).number()] = i;
@@ -65,6 +69,11 @@ final class ColumnRowFormat implements RowFormat {
             TableColumn column = table.columns().get(i);
             ValueEncoding.write(out.varint(column.number()), column.type(), row[i]);
         }
+        if (row.length > table.columns().size() && row[table.columns().size()] != null)
+            ValueEncoding.write(
+                    out.varint(Column.STORED_VERSION_NUMBER),
+                    SqlType.XID,
+                    row[table.columns().size()]);
     }
 
     @Override
@@ -82,8 +91,13 @@ final class ColumnRowFormat implements RowFormat {
             position = number < positionByNumber.length ? positionByNumber[number] : -1;
             if (position >= 0 && columns.get(position))
                 row[position] = ValueEncoding.read(in, table.columns().get(position).type());
+            else if (number == Column.STORED_VERSION_NUMBER)
+                row[table.columns().size()] = ValueEncoding.read(in, SqlType.XID);
             else ValueEncoding.skip(in);
         }
+        int version = table.columns().size();
+        if (row[version] == null && columns.get(version))
+            row[version] = RowVersions.ofContent(value);
         if (primaryKey == null) row[row.length - 1] = key.slice(prefix.length(), key.length());
         return row;
     }
@@ -116,7 +130,7 @@ final class ColumnRowFormat implements RowFormat {
         if (in.u8() != FORMAT) return false;
         for (int nextPosition = 0; in.remaining() > 0; ValueEncoding.skip(in)) {
             int number = in.varintAsInt();
-            if (number >= positionByNumber.length) return true;
+            if (number >= positionByNumber.length) return number != Column.STORED_VERSION_NUMBER;
             if (positionByNumber[number] >= 0 && positionByNumber[number] != nextPosition++)
                 return true;
         }

@@ -30,7 +30,7 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner {
     private final boolean located;
     private final List<Column> columns = new ArrayList<>();
 
-    /// For each column above, its position in the table's own rows, or -1.
+    /// For each column above and the version, its position in the table's own rows, or -1.
     private final int[] positions;
 
     private final List<Index> indexes = new ArrayList<>();
@@ -41,14 +41,14 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner {
         this.own = own;
         this.located = located;
         TableDefinition definition = own.definition();
-        positions =
+        IntStream declared =
                 above.definition().columns().stream()
                         .mapToInt(column ->
                                 definition
                                         .column(column.name())
                                         .map(found -> definition.position(found.number()))
-                                        .orElse(-1))
-                        .toArray();
+                                        .orElse(-1));
+        positions = IntStream.concat(declared, IntStream.of(definition.columns().size())).toArray();
         for (int i = 0; i < above.width(); i++)
             columns.add(
                     i < positions.length && positions[i] >= 0

@@ -30,28 +30,34 @@ public final class ObjectUses {
     }
 
     public static List<ObjectUse> in(CatalogNamespace names) {
+        return in(names, names.catalog().relations());
+    }
+
+    private static List<ObjectUse> in(CatalogNamespace names, List<RelationDefinition> users) {
         var uses = new ObjectUses(names);
-        boolean anyObject =
-                names.catalog().objects().stream().anyMatch(object -> object.schemaOid() != 0);
-        for (RelationDefinition relation : names.catalog().relations()) {
+        for (RelationDefinition relation : users) {
             if (relation instanceof TableDefinition table) uses.addTypesAndClasses(table);
-            uses.addTexts(relation, anyObject);
+            uses.addTexts(relation, names.catalog().hasObjects());
         }
         return List.copyOf(uses.found);
     }
 
-    /// At least the uses of relations in literals. It binds few texts that lack recorded bindings.
-    public static List<ObjectUse> ofLiterals(CatalogNamespace names) {
+    /// At least the uses of this relation in literals. It binds few texts that lack recorded
+    /// bindings.
+    public static List<ObjectUse> ofLiterals(CatalogNamespace names, int relationOid) {
         var uses = new ObjectUses(names);
-        names.catalog().relations().forEach(relation -> uses.addTexts(relation, false));
+        names.catalog()
+                .usersOf(RelationDefinition.class, relationOid)
+                .forEach(relation -> uses.addTexts(relation, false));
         return List.copyOf(uses.found);
     }
 
-    /// The same, and the columns, relations and primary keys that views need.
-    public static List<ObjectUse> withRelations(CatalogNamespace names) {
+    /// All uses by these relations, also of the columns, relations and primary keys that views
+    /// need.
+    public static List<ObjectUse> withRelations(CatalogNamespace names, List<Integer> userOids) {
         var uses = new ObjectUses(names);
-        names.catalog().storedQueries().forEach(uses::addRelations);
-        uses.found.addAll(in(names));
+        for (int oid : userOids) names.catalog().storedQuery(oid).ifPresent(uses::addRelations);
+        uses.found.addAll(in(names, names.catalog().among(RelationDefinition.class, userOids)));
         return List.copyOf(uses.found);
     }
 

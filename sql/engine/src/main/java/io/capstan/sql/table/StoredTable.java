@@ -1,6 +1,7 @@
 package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.binder.StatementBinder;
@@ -45,7 +46,8 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A table's definition in the form that queries use. A table without primary key has a hidden last
+/// A table's definition in the form that queries use. Its own columns are followed by
+/// [Column#VERSION], except in a key-value table. A table without primary key has a hidden last
 /// column, its row id.
 ///
 /// The value of an index entry is the key of its row, without the storage id.
@@ -82,7 +84,7 @@ public final class StoredTable
         past = alone.past;
         definition = alone.definition;
         format = alone.format;
-        columns.addAll(alone.columns.subList(0, definition.columns().size()));
+        columns.addAll(alone.columns.subList(0, definition.columns().size() + 1));
         keyPositions = new int[] {columns.size(), columns.size() + 1};
         columns.addAll(List.of(Column.TABLEOID, Column.CTID));
         indexes.add(
@@ -121,6 +123,7 @@ public final class StoredTable
                             column.notNull(),
                             column.number() > lastVisibleNumber));
         }
+        if (!definition.storage().isKeyValueTable()) columns.add(Column.VERSION);
         definition.primaryKey().ifPresentOrElse(this::addIndex, this::addRowId);
         for (IndexDefinition declared : definition.indexes()) {
             IndexDefinition index =
@@ -298,6 +301,15 @@ public final class StoredTable
     }
 
     @Override
+    public void requireVersions() {
+        for (TableDefinition table : tree == null ? List.of(definition) : tree.withRows())
+            if (table.storage().isKeyValueTable() || !table.storage().keyspace().transactional())
+                throw SqlException.unsupported("xmin of table \"" + table.name() + "\"")
+                        .withDetail("Only the rows of SQL tables with transactions have versions.");
+        if (names != null) names.store().require(Feature.ROW_VERSIONS, "xmin");
+    }
+
+    @Override
     public Bytes tidOf(@Nullable Object[] row) {
         var locations = new RowLocations(this);
         return locations.withVersion(
@@ -374,7 +386,7 @@ public final class StoredTable
     }
 
     public boolean hasRowId() {
-        return columns.size() > definition.columns().size();
+        return columns.size() > definition.columns().size() + 1;
     }
 
     public RowCursor scanAll(TableContext context) {

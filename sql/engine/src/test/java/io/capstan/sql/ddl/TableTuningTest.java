@@ -51,7 +51,7 @@ class TableTuningTest {
         db.execute(
                 "create database a with template = template0 encoding = 'UTF8'"
                         + " locale_provider = libc locale = 'C.UTF-8' owner = ann");
-        assertThat(db.outcome("create database b locale = 'en_US.UTF-8'")).isEqualTo("0A000");
-        assertThat(db.outcome("create database b locale_provider = icu")).isEqualTo("0A000");
+        assertThat(db.outcome("create database b locale = 'nowhere'")).isEqualTo("22023");
+        assertThat(db.outcome("create database b locale_provider = icu")).isEqualTo("22023");
     }
 }

@@ -91,15 +91,40 @@ final class DifferentialTest {
     @ParameterizedTest
     @MethodSource("io.capstan.sql.differential.Script#all")
     void scriptsGetTheAnswersOfPostgres(Path file) throws Exception {
+        runScript(file, "capstan", "", capstan);
+    }
+
+    @Test
+    void aDatabaseWithALocaleGetsTheAnswersOfPostgres() throws Exception {
+        runWithLocale(
+                Path.of(requireNonNull(getClass().getResource("database-locale.sql")).toURI()));
+    }
+
+    @Tag("deep")
+    @ParameterizedTest
+    @MethodSource("io.capstan.sql.differential.Script#all")
+    void scriptsGetThemWithALocaleToo(Path file) throws Exception {
+        runWithLocale(file);
+    }
+
+    private void runWithLocale(Path file) throws Exception {
+        String options =
+                " TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'sv-SE' LOCALE 'C.UTF-8'";
+        capstan.execute("CREATE DATABASE swedish" + options);
+        runScript(file, "swedish", options, capstan.connect("swedish"));
+    }
+
+    private void runScript(Path file, String database, String options, TestDatabase session)
+            throws Exception {
         postgres.run("DROP DATABASE IF EXISTS capstan WITH (FORCE)");
-        postgres.run("CREATE DATABASE capstan");
+        postgres.run("DROP DATABASE IF EXISTS swedish WITH (FORCE)");
+        postgres.run("CREATE DATABASE " + database + options);
         try (PostgresConnection fresh =
-                new PostgresConnection(requireNonNull(server).socketFile(), "capstan")) {
-            for (Script.Step step : Script.run(file, fresh, capstan)) {
+                new PostgresConnection(requireNonNull(server).socketFile(), database)) {
+            for (Script.Step step : Script.run(file, fresh, session)) {
                 if (!step.agrees()) differences.add(step.toString());
             }
         }
-
         assertNoDifferences();
     }
 

@@ -83,4 +83,26 @@ final class TableKindsTest {
         assertThat(first.rows("select xmax, ctid, boxes.tableoid from boxes"))
                 .containsExactly("2|a|b");
     }
+
+    @Test
+    void aColumnOrVariableNamedXminHidesTheVersion() {
+        first.execute("create table boxes (xmin int); insert into boxes values (1)");
+        first.execute("create table points (x int); insert into points values (1), (2)");
+        first.execute(
+                "create function beyond(xmin int) returns int language plpgsql as 'begin return (select x from points where x > xmin); end'");
+        assertThat(first.rows("select beyond(1), (select x from points where x > xmin) from boxes"))
+                .containsExactly("2|2");
+    }
+
+    @Test
+    void rowsFromBeforeTheUpgradeHaveVersionsAfterIt() {
+        first.store().setClusterVersion(13);
+        first.execute("create table t (n int); insert into t values (1)");
+        assertThat(first.outcome("select xmin from t")).isEqualTo("0A000");
+        first.store().setClusterVersion(14);
+        String update =
+                "update t set n = n where xmin = " + first.rows("select xmin from t").getFirst();
+        assertThat(first.outcome(update)).isEqualTo("UPDATE 1");
+        assertThat(first.outcome(update)).isEqualTo("UPDATE 0");
+    }
 }

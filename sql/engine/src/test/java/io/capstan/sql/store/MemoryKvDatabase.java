@@ -119,6 +119,11 @@ public final class MemoryKvDatabase implements KvDatabase {
     }
 
     @Override
+    public boolean isKnownToAllow(Feature feature) {
+        return feature.since() <= clusterVersion;
+    }
+
+    @Override
     public void require(Feature feature, String what) {
         if (feature == Feature.SQL_CELLS) throw noCells();
         if (feature.since() > clusterVersion)

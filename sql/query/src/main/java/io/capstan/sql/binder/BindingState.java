@@ -187,7 +187,11 @@ final class BindingState {
 
     SlotValue newColumn(String table, String name, SqlType type) {
         return new SlotValue(
-                slots.allocate(), type.ofColumn(), table, name, SqlException.NO_POSITION);
+                slots.allocate(),
+                namespace.collated(type.ofColumn()),
+                table,
+                name,
+                SqlException.NO_POSITION);
     }
 
     List<SlotValue> newColumns(String table, List<Column> columns) {
@@ -198,7 +202,8 @@ final class BindingState {
 
     SlotValue computedValue(int slot, SqlType type, String label, int position) {
         slots.markUsed(slot);
-        return new SlotValue(slot, type, null, Labels.shortened(label), position);
+        return new SlotValue(
+                slot, namespace.collated(type), null, Labels.shortened(label), position);
     }
 
     int virtualTableSlot(VirtualTable table) {

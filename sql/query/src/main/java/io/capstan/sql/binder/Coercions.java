@@ -54,6 +54,8 @@ record Coercions(
     /// Whatever sorts, hashes or looks up a value takes the collation from the value's type.
     private static Expression collated(Expression value, SqlType type) {
         if (Objects.equals(value.type().collation(), type.collation())) return value;
+        if (value instanceof Parameter parameter)
+            return new Parameter(parameter.number(), value.type().withCollation(type.collation()));
         return value instanceof Constant constant
                 ? new Constant(constant.value(), value.type().withCollation(type.collation()))
                 : Conversion.collating(value, type.collation(), CastContext.IMPLICIT);
@@ -63,8 +65,8 @@ record Coercions(
     Expression explicit(Operand operand, SqlType type) {
         return convert(
                         operand,
-                        type.collation() == null
-                                ? type.withCollation(operand.type().collation())
+                        type.collation() == null || type.collation().isDefault()
+                                ? namespace.collated(type.withCollation(operand.type().collation()))
                                 : type,
                         CastContext.EXPLICIT)
                 .orElseThrow(() -> cannotCast(operand, type));
@@ -112,7 +114,13 @@ record Coercions(
     }
 
     Expression textIfUnknown(Operand operand) {
-        return operand.type().isUnknown() ? implicit(operand, SqlType.TEXT) : operand.value();
+        return withCollation(
+                operand.type().isUnknown() ? implicit(operand, SqlType.TEXT) : operand.value());
+    }
+
+    /// Text without a collation gets that of the database.
+    Expression withCollation(Expression value) {
+        return collated(value, namespace.collated(value.type()));
     }
 
     Expression sortable(Operand operand) {

@@ -61,7 +61,10 @@ record ConditionalBinder(ExpressionBinder binder) {
         List<Operand> operands = binder.operands(choice.arguments());
         if (choice.kind() == Expr.ConditionalKind.NULLIF)
             return nullIf(operands.getFirst(), operands.getLast());
-        SqlType type = Coercions.commonType(choice.kind().name(), operands);
+        SqlType type =
+                binder.scope()
+                        .namespace()
+                        .collated(Coercions.commonType(choice.kind().name(), operands));
         List<Expression> values = binder.coercions().implicit(operands, type);
         if (choice.kind() == Expr.ConditionalKind.COALESCE) {
             return withoutSets("COALESCE", new Conditional.Coalesce(values, type));

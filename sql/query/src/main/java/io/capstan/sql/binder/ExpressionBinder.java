@@ -105,7 +105,7 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
     Expression bind(Expr expr) {
         state.descend(1);
         try {
-            Expression value = state.noteOperator(bindNode(expr));
+            Expression value = state.coercions.withCollation(state.noteOperator(bindNode(expr)));
             state.viewText(scope).ifPresent(text -> text.meaning.noteValue(expr, value, scope));
             return clause == Clause.WHERE ? value : calls.asGroupKey(value);
         } catch (SqlException e) {

@@ -38,7 +38,7 @@ record SampleBinder(ExpressionBinder binder, FromItem.Sample sample) {
                                         binder.operand(sample.seed()),
                                         SqlType.FLOAT8);
         if (sample.seed() == null) binder.state().noteVolatileCall();
-        var chosen = new InSample(binder.state().use(identity.getLast().value()), percent, seed);
+        var chosen = new InSample(binder.state().use(identity.get(1).value()), percent, seed);
         return new BoundFrom(
                 Source.join(Source.JoinKind.INNER, from.source(), Source.oneRow(), chosen),
                 from.names());

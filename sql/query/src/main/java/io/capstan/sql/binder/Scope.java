@@ -60,9 +60,25 @@ record Scope(
     }
 
     private Optional<NamedValue> unqualifiedColumn(Expr.ColumnRef reference) {
+        return unqualifiedColumn(
+                reference,
+                !reference.name().equals(SystemColumns.XMIN) || meansRowVersion(reference));
+    }
+
+    /// A user's column or variable named `xmin` hides the system column, also that of an inner
+    /// query.
+    boolean meansRowVersion(Expr.ColumnRef reference) {
+        return reference.name().equals(SystemColumns.XMIN)
+                && reference.qualifier().isEmpty()
+                && names.columns().stream()
+                        .noneMatch(column -> column.name().equals(reference.name()))
+                && (parent == null || parent.meansRowVersion(reference));
+    }
+
+    private Optional<NamedValue> unqualifiedColumn(Expr.ColumnRef reference, boolean orOfSystem) {
         for (Scope scope = this; scope != null; scope = scope.parent) {
             Optional<NamedValue> column = find(scope.names.columns(), reference);
-            if (column.isEmpty()) {
+            if (column.isEmpty() && orOfSystem) {
                 column =
                         find(
                                 scope.names.tables().stream()

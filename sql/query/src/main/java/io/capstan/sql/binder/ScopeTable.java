@@ -11,6 +11,7 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.UserTypes;
 import io.capstan.sql.relation.View;
+import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.type.CompositeType;
 import io.capstan.sql.type.SqlType;
@@ -102,8 +103,12 @@ record ScopeTable(
         return relation != null && relation.name().equals(name) ? relation.schema() : null;
     }
 
-    /// `tableoid` or `ctid`. A system table has only the former, as a constant.
+    /// `tableoid`, `ctid` or `xmin`. A system table has only the first, as a constant.
     Optional<NamedValue> systemColumn(Expr.ColumnRef reference) {
+        if (!Column.isSystemName(reference.name())) return Optional.empty();
+        if (reference.name().equals(SystemColumns.XMIN)
+                && relation instanceof BaseTable table
+                && !(table instanceof VirtualTable)) table.requireVersions();
         for (NamedValue column : systemColumns.get())
             if (column.name().equals(reference.name()))
                 return Optional.of(column.at(reference.position()));

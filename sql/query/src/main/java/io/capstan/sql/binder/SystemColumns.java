@@ -1,7 +1,9 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.expression.SystemColumn;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
@@ -11,12 +13,36 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// The columns `tableoid` and `ctid` of a stored table, which `*` leaves out.
+/// The columns `tableoid`, `ctid` and `xmin` of a stored table, which `*` leaves out.
 final class SystemColumns {
+    static final String XMIN = "xmin";
+
     private SystemColumns() {}
 
     /// `values` has one for each column of the table, the hidden ones included.
     static List<NamedValue> of(BaseTable table, List<? extends Expression> values) {
+        int position = table.columns().indexOf(Column.VERSION);
+        if (position < 0 || !(values.get(position) instanceof SlotValue version))
+            return locating(table, values);
+        List<Expression> others = new ArrayList<>(values);
+        others.set(position, Constant.NULL);
+        List<NamedValue> all = new ArrayList<>(locating(table, others));
+        all.add(
+                new NamedValue(
+                        XMIN,
+                        new SlotValue(
+                                version.slot(),
+                                version.type(),
+                                version.table(),
+                                XMIN,
+                                version.position()),
+                        SqlException.NO_POSITION,
+                        table.oid(),
+                        Column.VERSION.number()));
+        return all;
+    }
+
+    private static List<NamedValue> locating(BaseTable table, List<? extends Expression> values) {
         Index primary = table.primaryIndex().orElse(null);
         if (primary == null) return List.of();
         List<Expression> key =

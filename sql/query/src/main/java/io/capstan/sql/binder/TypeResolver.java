@@ -14,6 +14,7 @@ import io.capstan.sql.type.time.IntervalFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,13 @@ public final class TypeResolver {
                         mayBeBuiltIn
                                 ? BuiltInCollation.find(each -> each.name().equals(name.name()))
                                         .map(BuiltInCollation::collation)
+                                        .map(found ->
+                                                found.isDefault()
+                                                        ? Objects.requireNonNullElse(
+                                                                names.functions()
+                                                                        .defaultCollation(),
+                                                                found)
+                                                        : found)
                                 : Optional.empty())
                 .orElseThrow(() ->
                         SqlErrors.of(
@@ -64,7 +72,7 @@ public final class TypeResolver {
     public static SqlType resolve(
             TypeName type, @Nullable QualifiedName collation, Namespace names) {
         SqlType plain = resolve(type, names);
-        if (collation == null) return plain;
+        if (collation == null) return names.collated(plain);
         Collation named = collation(collation, names);
         if (!plain.isCollatable()) throw notCollatable(plain).at(collation.position());
         return plain.withCollation(named.explicit()).ofColumn();

@@ -118,7 +118,7 @@ public record UpdatableView(View view, Relation below, List<Origin> columns) {
         String kind =
                 column.type().relationOid() == below.oid()
                         ? "return whole-row references"
-                        : List.of("ctid", "tableoid").contains(column.name())
+                        : List.of("ctid", "tableoid", "xmin").contains(column.name())
                                 ? "refer to system columns"
                                 : "are not columns of their base relation";
         return new Origin(-1, "View columns that " + kind + " are not updatable.");

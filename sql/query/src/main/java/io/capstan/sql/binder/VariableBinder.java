@@ -24,6 +24,7 @@ record VariableBinder(Scope scope, @Nullable Variables variables) {
         parts.add(reference.name());
         if (!variables.declares(parts)) return null;
         if (variables.conflict() == Variables.Conflict.USE_VARIABLE
+                || scope.meansRowVersion(reference)
                 || !resolves(() -> scope.column(reference)))
             return new NamedValue(
                     reference.name(),

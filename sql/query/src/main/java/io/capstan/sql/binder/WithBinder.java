@@ -11,6 +11,7 @@ import io.capstan.sql.expression.Labels;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.plan.CandidatePlan;
 import io.capstan.sql.plan.LogicalQuery;
+import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.Query;
@@ -196,7 +197,7 @@ final class WithBinder {
                 "ORDER BY", query.orderBy().isEmpty() ? null : query.orderBy().getFirst().expr());
         refuseInRecursion("OFFSET", query.offset());
         refuseInRecursion("LIMIT", query.limit());
-        checkTypes(working, inputs.columns());
+        checkTypes(state.coercions.namespace(), working, inputs.columns());
         return select.bindOver(sides.combineRecursively(inputs, workingSlot));
     }
 
@@ -235,10 +236,11 @@ final class WithBinder {
         }
     }
 
-    private static void checkTypes(CommonTable.Available working, List<NamedValue> overall) {
+    private static void checkTypes(
+            Namespace names, CommonTable.Available working, List<NamedValue> overall) {
         for (int i = 0; i < overall.size(); i++) {
             NamedValue column = working.columns().get(i);
-            if (!column.type().equals(overall.get(i).type())) {
+            if (!names.collated(column.type()).equals(overall.get(i).type())) {
                 throw new SqlException(
                                 SqlState.DATATYPE_MISMATCH,
                                 "recursive query \""

@@ -5,6 +5,7 @@ import io.capstan.sql.expression.ExpressionWriter;
 import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeCodec;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -52,7 +53,7 @@ record RowProgram(
     private static StoredColumn columnOf(TableColumns table, int position, boolean isSent) {
         Column column = table.table().columns().get(position);
         return new StoredColumn(
-                column.number(),
+                column.storedNumber(),
                 column.type(),
                 table.table().missingValue(position),
                 isSent,
@@ -68,7 +69,10 @@ record RowProgram(
                 && switch (reduction) {
                     case Reduction.None _ -> false;
                     case Reduction.FirstOfKeys _ -> true;
-                    case Reduction.Top top -> top.rows() <= MAX_TOP_ROWS;
+                    case Reduction.Top top ->
+                            top.rows() <= MAX_TOP_ROWS
+                                    && top.inputs().stream()
+                                            .allMatch(key -> TypeCodec.supports(key.type()));
                     case Reduction.Groups groups ->
                             groups.calls().stream().allMatch(RowProgram::hasPartialState);
                 };

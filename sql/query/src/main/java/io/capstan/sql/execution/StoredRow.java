@@ -8,6 +8,8 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.type.RowVersions;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.Arrays;
 import java.util.List;
@@ -98,6 +100,8 @@ final class StoredRow {
 
     @Nullable Object decode(int index) {
         RowProgram.StoredColumn column = columns[index];
+        if (headers[index] == ABSENT && column.number() == Column.STORED_VERSION_NUMBER)
+            return RowVersions.ofContent(value);
         if (headers[index] == ABSENT) return column.number() == 0 ? rowId() : column.missingValue();
         if (value.at(headers[index]) == 0) return null;
         return ValueEncoding.decode(column.type(), value, starts[index], ends[index]);

@@ -9,6 +9,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SpilledElements;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeCodec;
@@ -45,6 +46,12 @@ public final class ExpressionWriter {
     /// A deeper expression stays in its session.
     static final int MAX_DEPTH = 40;
 
+    /// No deterministic collation changes what these return.
+    private static final List<String> WITHOUT_ORDER =
+            List.of(
+                    "=", "<>", "~~", "!~~", "~~*", "!~~*", "~", "~*", "||", "->", "->>", "length",
+                    "count");
+
     private final List<Integer> variables = new ArrayList<>();
     private final BitSet variableSlots = new BitSet();
 
@@ -62,12 +69,21 @@ public final class ExpressionWriter {
     }
 
     private static boolean canWrite(Expression node, BitSet variables, int depth) {
-        if (depth > MAX_DEPTH || !TypeCodec.supports(node.type())) return false;
+        if (depth > MAX_DEPTH || !canSend(node.type())) return false;
         if (isConstant(node, variables)) return true;
         if (node.volatility() != Volatility.IMMUTABLE || !isKnown(node)) return false;
         BitSet inside = (BitSet) variables.clone();
         if (node instanceof Let let) inside.set(let.slot());
         return node.operands().stream().allMatch(operand -> canWrite(operand, inside, depth + 1));
+    }
+
+    /// A shard knows no collation, and so can only test such text for equality.
+    private static boolean canSend(SqlType type) {
+        Collation collation = type.collation();
+        return TypeCodec.supports(
+                collation != null && collation.hasPlainEquality()
+                        ? type.withCollation(null)
+                        : type);
     }
 
     private static boolean isConstant(Expression node, BitSet variables) {
@@ -81,6 +97,7 @@ public final class ExpressionWriter {
             case LogicalExpression.IsDistinct(Call equality) -> isBuiltIn(equality.function());
             case Conditional.NullIf(Call equality) -> isBuiltIn(equality.function());
             case Conversion conversion -> !conversion.cast().checksDomain();
+            case Conditional.Extreme _ -> TypeCodec.supports(node.type());
             case SlotValue _, LogicalExpression _, Conditional _, Let _ -> true;
             default -> false;
         };
@@ -89,8 +106,12 @@ public final class ExpressionWriter {
     /// Whether a shard finds the same function by its name and its argument types.
     public static boolean isBuiltIn(ResolvedCall call) {
         return call.volatility() == Volatility.IMMUTABLE
-                && TypeCodec.supports(call.resultType())
-                && call.argumentTypes().stream().allMatch(TypeCodec::supports)
+                && canSend(call.resultType())
+                && call.argumentTypes().stream()
+                        .allMatch(
+                                WITHOUT_ORDER.contains(call.name())
+                                        ? ExpressionWriter::canSend
+                                        : TypeCodec::supports)
                 && BuiltIns.CATALOG
                         .find(call.name(), call.argumentTypes())
                         .filter(found ->

@@ -76,7 +76,7 @@ final class JoinMethods {
     private static boolean isRepeatable(Source source) {
         return switch (source) {
             case Source.Stored _ -> true;
-            case Source.Fixed _ -> false;
+            case Source.Fixed fixed -> VirtualTablePlanner.serves(fixed);
             case Source.Join join ->
                     isRepeatable(join.left())
                             && isRepeatable(join.right())

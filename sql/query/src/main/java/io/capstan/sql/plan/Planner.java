@@ -164,6 +164,8 @@ public final class Planner {
                             new TablePlanner(this, stored, conditions, goal)
                                     .candidates(new BitSet()));
             case Source.Derived derived -> planDerived(derived, conditions, goal);
+            case Source.Fixed fixed when VirtualTablePlanner.serves(fixed) ->
+                    VirtualTablePlanner.plan(this, fixed, conditions);
             case Source.Fixed fixed -> filter(planFixed(fixed), conditions, source.slots());
             case Source.Join join when join.kind() == Source.JoinKind.FULL ->
                     filter(new FromPlanner(this, goal).fullJoin(join), conditions, source.slots());

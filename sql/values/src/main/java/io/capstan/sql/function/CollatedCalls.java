@@ -17,7 +17,19 @@ final class CollatedCalls {
     private CollatedCalls() {}
 
     static ResolvedCall adapt(ResolvedCall call, List<SqlType> arguments) {
-        Collation collation = Collation.common(arguments);
+        return adapt(call, Collation.common(arguments));
+    }
+
+    /// Literals and parameters have no collation before their call is resolved.
+    static ResolvedCall withDefault(ResolvedCall call, @Nullable Collation ofDatabase) {
+        if (ofDatabase == null
+                || call.argumentTypes().stream()
+                        .anyMatch(type -> type.collation() != null || type.is(SqlType.NAME)))
+            return call;
+        return adapt(call, ofDatabase);
+    }
+
+    private static ResolvedCall adapt(ResolvedCall call, @Nullable Collation collation) {
         if (collation == null) return call;
         FunctionDefinition original = call.definition();
         FunctionBody body =
@@ -34,6 +46,8 @@ final class CollatedCalls {
     private static FunctionBody.@Nullable Scalar body(String name, Collation collation) {
         if (COMPARISONS.contains(name))
             return collation.isByCodePoints()
+                            || (collation.hasPlainEquality()
+                                    && (name.equals("=") || name.equals("<>")))
                     ? null
                     : a -> holds(name, Values.compare(a.type(0), a.value(0), a.value(1)));
         if (name.equals("lower") || name.equals("upper") || name.equals("initcap"))
@@ -77,6 +91,8 @@ final class CollatedCalls {
             return collation.name().equals("C") || collation.name().equals("POSIX")
                     ? a -> asciiCase(name, a.text(0))
                     : null;
+        // The C library maps each letter by itself, and only Turkish has other pairs.
+        if (collation.isDefault() && icu.tag().matches("(?!tr_)[a-z]+_[A-Z]+")) return null;
         return switch (name) {
             case "lower" -> a -> icu.lower(a.text(0));
             case "upper" -> a -> icu.upper(a.text(0));

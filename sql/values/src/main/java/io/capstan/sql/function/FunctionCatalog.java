@@ -2,6 +2,7 @@ package io.capstan.sql.function;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,15 +22,35 @@ public final class FunctionCatalog {
     private static final int MAX_ARGUMENTS = 100;
 
     private final List<FunctionDefinition> definitions;
-    private final Map<String, List<FunctionDefinition>> byName = new LinkedHashMap<>();
+    private final Map<String, List<FunctionDefinition>> byName;
+    private final @Nullable Collation defaultCollation;
 
     private final boolean isForPrintedText;
 
     private FunctionCatalog(List<FunctionDefinition> definitions, boolean isForPrintedText) {
         this.isForPrintedText = isForPrintedText;
+        byName = new LinkedHashMap<>();
+        defaultCollation = null;
         this.definitions = List.copyOf(definitions);
         for (FunctionDefinition definition : definitions)
             byName.computeIfAbsent(definition.name(), _ -> new ArrayList<>()).add(definition);
+    }
+
+    private FunctionCatalog(FunctionCatalog same, Collation defaultCollation) {
+        definitions = same.definitions;
+        byName = same.byName;
+        isForPrintedText = same.isForPrintedText;
+        this.defaultCollation = defaultCollation;
+    }
+
+    /// For a database with this collation. Call it after all additions.
+    public FunctionCatalog withDefault(@Nullable Collation collation) {
+        return collation == null ? this : new FunctionCatalog(this, collation);
+    }
+
+    /// Null if the database sorts by code point.
+    public @Nullable Collation defaultCollation() {
+        return defaultCollation;
     }
 
     /// A catalog that also has what `additions` registers.
@@ -84,7 +105,7 @@ public final class FunctionCatalog {
                     SqlState.TOO_MANY_ARGUMENTS,
                     "cannot pass more than " + MAX_ARGUMENTS + " arguments to a function");
         List<FunctionDefinition> best = Overloads.best(overloads(name), arguments, arguments);
-        if (best.size() == 1) return TypeBinding.resolve(best.getFirst(), arguments);
+        if (best.size() == 1) return resolve(best.getFirst(), arguments);
 
         String call =
                 arguments.stream()
@@ -98,7 +119,7 @@ public final class FunctionCatalog {
     public Optional<ResolvedCall> find(String name, List<SqlType> arguments) {
         List<FunctionDefinition> best = Overloads.best(overloads(name), arguments, arguments);
         return best.size() == 1
-                ? Optional.of(TypeBinding.resolve(best.getFirst(), arguments))
+                ? Optional.of(resolve(best.getFirst(), arguments))
                 : Optional.empty();
     }
 
@@ -107,7 +128,7 @@ public final class FunctionCatalog {
         List<SqlType> assumed =
                 List.of(left.isUnknown() ? right : left, right.isUnknown() ? left : right);
         List<FunctionDefinition> best = Overloads.best(operators(symbol), operands, assumed);
-        if (best.size() == 1) return TypeBinding.resolve(best.getFirst(), operands);
+        if (best.size() == 1) return resolve(best.getFirst(), operands);
         String call = left.displayName() + " " + symbol + " " + right.displayName();
         UnsupportedFunctions.refuse("operator", withoutSchema(symbol));
         throw unresolved("operator", best.isEmpty(), "", ": " + call);
@@ -116,7 +137,7 @@ public final class FunctionCatalog {
     public ResolvedCall prefixOperator(String symbol, SqlType operand) {
         List<SqlType> operands = List.of(operand);
         List<FunctionDefinition> best = Overloads.best(operators(symbol), operands, operands);
-        if (best.size() == 1) return TypeBinding.resolve(best.getFirst(), operands);
+        if (best.size() == 1) return resolve(best.getFirst(), operands);
         throw unresolved(
                 "operator", best.isEmpty(), "", ": " + symbol + " " + operand.displayName());
     }
@@ -136,6 +157,11 @@ public final class FunctionCatalog {
                                                         .noneMatch(other ->
                                                                 types(other).equals(types(each)))))
                 .toList();
+    }
+
+    private ResolvedCall resolve(FunctionDefinition definition, List<SqlType> arguments) {
+        return CollatedCalls.withDefault(
+                TypeBinding.resolve(definition, arguments), defaultCollation);
     }
 
     private static boolean isOfUser(FunctionDefinition operator) {

@@ -65,8 +65,10 @@ public record BuiltInCollation(int oid, String name, char provider, String local
         if (provider == 'i') return new IcuLocale(locale);
         String language = locale.replaceFirst("(?i)\\.utf-?8$", "");
         if (language.equals("C") || language.equals("POSIX")) return null;
-        if (find(known -> known.locale.equals(language.replace('_', '-'))).isPresent()
-                && language.contains("_")) return new IcuLocale(language);
+        String name = IcuLocale.unixName(language);
+        if (find(known -> known.locale.equals(name.replace('_', '-')) || known.name.equals(name))
+                        .isPresent()
+                && name.contains("_")) return new IcuLocale(name);
         throw SqlErrors.of(
                 SqlState.INVALID_PARAMETER_VALUE,
                 "could not create locale \"%s\": No such file or directory",

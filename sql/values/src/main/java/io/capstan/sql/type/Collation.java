@@ -6,7 +6,8 @@ import io.capstan.sql.type.icu.IcuLocale;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The collation of a text type, if that is not the default, and how an expression has got it.
+/// The collation of a text type, and how an expression has got it. A type has none for the default
+/// of a database that sorts by code point.
 ///
 /// @param sqlName quoted, and with the schema unless it is built in
 /// @param icu null if it orders by code points
@@ -59,13 +60,22 @@ public record Collation(
     /// What a column keeps of it.
     public @Nullable Collation ofColumn() {
         if (derivation != Derivation.EXPLICIT) return this;
-        return oid == DEFAULT_OID
+        return oid == DEFAULT_OID && icu == null
                 ? null
                 : new Collation(oid, name, sqlName, icu, isDeterministic, Derivation.IMPLICIT);
     }
 
+    public boolean isDefault() {
+        return oid == DEFAULT_OID;
+    }
+
     public boolean isByCodePoints() {
         return icu == null && !isConflict();
+    }
+
+    /// Whether texts are equal exactly if their characters are.
+    public boolean hasPlainEquality() {
+        return isDeterministic && !isConflict();
     }
 
     public boolean isConflict() {
@@ -90,6 +100,8 @@ public record Collation(
         if (derivation != other.derivation)
             return derivation.compareTo(other.derivation) > 0 ? this : other;
         if (oid == other.oid) return this;
+        if (derivation == Derivation.IMPLICIT && (isDefault() || other.isDefault()))
+            return isDefault() ? other : this;
         String both = '"' + name + "\" and \"" + other.name + '"';
         if (derivation == Derivation.EXPLICIT)
             throw new SqlException(

@@ -314,6 +314,13 @@ public record SqlType(
                         kind, isArray, typmod, fields, relationOid, definition, domain, other);
     }
 
+    /// With the collation of its database, unless it has one. A `name` always sorts by code point.
+    public SqlType orCollation(@Nullable Collation ofDatabase) {
+        return ofDatabase == null || collation != null || kind == TypeKind.NAME
+                ? this
+                : withCollation(ofDatabase);
+    }
+
     /// Also for an [#unlinked] type, of which it is not known yet that it is text.
     public SqlType withStoredCollation(Collation stored) {
         return new SqlType(kind, isArray, typmod, fields, relationOid, definition, domain, stored);

@@ -143,7 +143,7 @@ public enum Setting implements SettingDefinition {
             "Only the clients' own statements count."),
     PRELOADED_LIBRARIES(
             "shared_preload_libraries", "pg_stat_statements", READ_ONLY, "What is built in."),
-    LC_COLLATE("lc_collate", "C", READ_ONLY, "Text is ordered by its bytes."),
+    LC_COLLATE("lc_collate", "C", READ_ONLY, "The locale by which text sorts."),
     LC_CTYPE("lc_ctype", "C", READ_ONLY, "The locale of character classes."),
     LC_MESSAGES("lc_messages", "C", fixed("c|posix|en_.*"), "Messages are in English."),
     LC_MONETARY("lc_monetary", "C", SettingType.MONETARY, "Money is in dollars."),

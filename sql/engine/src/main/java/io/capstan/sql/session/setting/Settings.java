@@ -48,6 +48,8 @@ public final class Settings {
     private Snapshot atTransactionStart;
     private Snapshot current;
     private boolean modesFixed;
+    private String sortLocale = Setting.LC_COLLATE.initialValue();
+    private String characterLocale = Setting.LC_CTYPE.initialValue();
     private TokenSetting token = new TokenSetting(KvReplicas.NONE, new ReadSession());
     private BooleanSupplier inDefiner = () -> false;
     private BooleanSupplier isSuperuser;
@@ -93,6 +95,11 @@ public final class Settings {
         return Setting.find(name).orElseThrow(() -> unknown(name)).sqlName();
     }
 
+    public void showLocale(String ofSorting, String ofCharacters) {
+        sortLocale = ofSorting;
+        characterLocale = ofCharacters;
+    }
+
     public ParsedSettings parsed() {
         return current.parsed();
     }
@@ -106,6 +113,8 @@ public final class Settings {
             return valueIn(atTransactionStart.session(), Setting.DEFAULT_READ_ONLY);
         if (setting == Setting.TRANSACTION_DEFERRABLE)
             return valueIn(atTransactionStart.session(), Setting.DEFAULT_DEFERRABLE);
+        if (setting == Setting.LC_COLLATE) return sortLocale;
+        if (setting == Setting.LC_CTYPE) return characterLocale;
         if (setting == Setting.IS_SUPERUSER)
             return roles.isSuperuser(parsed().user()) ? "on" : "off";
         return initialValue(setting);

@@ -25,4 +25,10 @@ public final class CatalogCache {
         if (changed.size() > MAX_DATABASES) changed.pollFirstEntry();
         newest = changed;
     }
+
+    void forget(String database) {
+        var changed = new LinkedHashMap<>(newest);
+        changed.remove(database);
+        newest = changed;
+    }
 }

@@ -59,12 +59,12 @@ final class CatalogClaims {
     CatalogClaims(SqlCatalog before, SqlCatalog after, CatalogEdits edits) {
         this.before = before;
         this.after = after;
-        for (int oid : edits.changedOids())
+        for (int oid : edits.changes().oids())
             add(oid, before.entry(oid).orElse(null), after.entry(oid).orElse(null));
         edits.regroupedOids().forEach(oid -> exclusive.add(entry(oid)));
         for (int oid : edits.referencedOids())
             if (before.object(RelationDefinition.class, oid).isPresent()) shared.add(columns(oid));
-        for (TableDefinition table : before.tables())
+        for (TableDefinition table : edits.changes().withAffected().earlier(TableDefinition.class))
             if (AccessList.isNarrowedForWriters(before, after, table))
                 exclusive.addAll(List.of(privileges(table.oid()), entry(table.oid())));
         shared.removeAll(exclusive);

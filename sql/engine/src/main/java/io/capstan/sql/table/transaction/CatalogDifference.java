@@ -5,6 +5,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ForeignKey;
@@ -55,8 +56,9 @@ final class CatalogDifference {
             SqlCatalog before,
             SqlCatalog edited,
             Set<Integer> onlineOids) {
-        SqlCatalog after = withVersions(database, before, edited, onlineOids);
-        for (TableDefinition table : edited.tables()) {
+        CatalogChanges affected = edited.changesSince(before).withAffected();
+        SqlCatalog after = withVersions(database, affected, onlineOids);
+        for (TableDefinition table : affected.later(TableDefinition.class)) {
             if (NewFormats.needsTraits(table)
                     && !table.equals(before.entry(table.oid()).orElse(null)))
                 database.store()
@@ -64,30 +66,36 @@ final class CatalogDifference {
                                 Feature.TABLE_TRAITS,
                                 "this definition of table \"" + table.name() + "\"");
         }
-        for (CatalogEntry entry : edited.entries()) {
+        for (CatalogEntry entry : affected.later(CatalogEntry.class)) {
             if (!entry.equals(before.entry(entry.oid()).orElse(null))
                     && NewFormats.areUsedBy(entry))
                 database.store().require(Feature.SQL_OBJECTS, "this kind of SQL object or column");
         }
-        for (ViewDefinition view : edited.views()) {
+        for (ViewDefinition view : affected.later(ViewDefinition.class)) {
             if (!ViewOptions.of(edited, view.oid()).equals(ViewOptions.of(before, view.oid())))
                 database.store().require(Feature.TABLE_TRAITS, "a view with options");
         }
         var difference =
                 new CatalogDifference(before, after, database.keyspace(), transaction, onlineOids);
-        before.entries().forEach(difference::removeUnused);
-        after.entries().forEach(difference::writeIfChanged);
+        CatalogChanges changes = after.changesSince(before);
+        changes.earlier(CatalogEntry.class).forEach(difference::removeUnused);
+        // The entries of the initial catalog are not stored yet.
+        (before.version() == 0 ? after.entries() : changes.later(CatalogEntry.class))
+                .forEach(difference::writeEntry);
+        new CatalogHistory(database, transaction).append(changes);
         transaction.put(
                 database.keyspace(), StorageKeys.CATALOG_VERSION, Bytes.ofLong(after.version()));
         return after;
     }
 
     private static SqlCatalog withVersions(
-            Database database, SqlCatalog before, SqlCatalog edited, Set<Integer> onlineOids) {
+            Database database, CatalogChanges affected, Set<Integer> onlineOids) {
+        SqlCatalog before = affected.before();
+        SqlCatalog edited = affected.after();
         Set<String> unreached = new RegionalLocks(database).unreachedByRevocation(before, edited);
         long version = database.versionAfter(before);
-        List<CatalogEntry> entries = new ArrayList<>(edited.entries());
-        for (TableDefinition table : edited.tables()) {
+        List<CatalogEntry> entries = new ArrayList<>();
+        for (TableDefinition table : affected.later(TableDefinition.class)) {
             CatalogEntry old = before.entry(table.oid()).orElse(null);
             ObjectProperty disabled = ObjectProperty.DISABLED_FOREIGN_KEYS;
             if (table.equals(old)
@@ -110,7 +118,7 @@ final class CatalogDifference {
                 if (!known) entries.add(edited.table(key.parentOid()).withVersion(version));
             }
         }
-        return new SqlCatalog(version, entries);
+        return edited.withAll(entries).withVersion(version);
     }
 
     /// The version stays if its place does: then the change makes no difference to writers.
@@ -119,10 +127,7 @@ final class CatalogDifference {
         return TableVersionRow.of(table).equals(old) ? old.version() : old.version() + 1;
     }
 
-    private void writeIfChanged(CatalogEntry entry) {
-        boolean stored =
-                before.version() != 0 && entry.equals(before.entry(entry.oid()).orElse(null));
-        if (stored) return;
+    private void writeEntry(CatalogEntry entry) {
         transaction.put(
                 keyspace, StorageKeys.catalogEntry(entry.oid()), CatalogCodec.encode(entry));
         if (!(entry instanceof TableDefinition table) || !TableVersionRow.existsFor(table)) return;

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.RoutineDefinition;
@@ -8,7 +9,6 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class CatalogEdits {
     private final SqlCatalog before;
     private final SqlCatalog after;
-    private final Set<Integer> changedOids = new TreeSet<>();
+    private final CatalogChanges changes;
 
     /// Only new references count: whoever alters an object sees the others.
     private final Set<Integer> referencedOids = new TreeSet<>();
@@ -29,18 +29,19 @@ final class CatalogEdits {
     private final Set<Integer> regroupedOids = new TreeSet<>();
 
     CatalogEdits(SqlCatalog before, SqlCatalog after) {
-        this.before = before;
-        this.after = after;
-        for (CatalogEntry old : before.entries())
-            if (after.entry(old.oid()).isEmpty()) add(old.oid(), old, null);
-        for (CatalogEntry now : after.entries()) {
-            CatalogEntry old = before.entry(now.oid()).orElse(null);
-            if (!Objects.equals(old, now)) add(now.oid(), old, now);
-        }
+        this(after.changesSince(before));
     }
 
-    Set<Integer> changedOids() {
-        return changedOids;
+    CatalogEdits(CatalogChanges changes) {
+        this.changes = changes;
+        before = changes.before();
+        after = changes.after();
+        for (int oid : changes.oids())
+            add(oid, before.entry(oid).orElse(null), after.entry(oid).orElse(null));
+    }
+
+    CatalogChanges changes() {
+        return changes;
     }
 
     CatalogClaims claims() {
@@ -57,22 +58,17 @@ final class CatalogEdits {
     }
 
     boolean conflictsWith(CatalogEdits other) {
-        if (changedOids.isEmpty() || other.changedOids.isEmpty()) return false;
+        if (changes.oids().isEmpty() || other.changes.oids().isEmpty()) return false;
         return claims().conflictWith(other.claims());
     }
 
     /// The same edits of a later catalog. Throws if they conflict with those that have led to it.
     SqlCatalog applyTo(SqlCatalog later) {
         if (conflictsWith(new CatalogEdits(before, later))) throw SchemaChange.conflict();
-        List<CatalogEntry> entries = new ArrayList<>(later.entries());
-        entries.removeIf(entry -> changedOids.contains(entry.oid()));
-        for (int oid : changedOids) after.entry(oid).ifPresent(entries::add);
-        return new SqlCatalog(later.version(), entries);
+        return changes.applyTo(later);
     }
 
     private void add(int oid, @Nullable CatalogEntry old, @Nullable CatalogEntry now) {
-        changedOids.add(oid);
-
         referencedOids.addAll(without(referencesOf(now, after), referencesOf(old, before)));
         if (!Objects.equals(placeOf(old), placeOf(now))) {
             regroup(old);

@@ -17,7 +17,6 @@ import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.ReadLevel;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// A node's knowledge of its catalog without a request to the leader, and the wait of schema
 /// changes that keeps it true. See docs/internals/local-statements.md.
@@ -65,16 +64,15 @@ record CatalogLeases(Database database) {
 
     /// Whether a commit of this change must outwait the leases before it is acknowledged.
     boolean areAffected(SqlCatalog before, SqlCatalog after) {
-        List<TableDefinition> local = before.tables().stream().filter(this::isLocal).toList();
+        List<TableDefinition> local =
+                before.tablesWithPolicy().stream().filter(this::isLocal).toList();
         if (local.isEmpty() || !database.hasLocalStatements()) return false;
         return local.stream()
                         .anyMatch(table ->
                                 !table.equals(after.entry(table.oid()).orElse(null))
                                         || !before.withDescendants(table)
                                                 .equals(after.withDescendants(table)))
-                || Stream.concat(before.entries().stream(), after.entries().stream())
-                        .filter(entry ->
-                                !before.entry(entry.oid()).equals(after.entry(entry.oid())))
+                || after.changesSince(before).earlierAndLater(CatalogEntry.class).stream()
                         .anyMatch(entry -> mayConcernLocalStatements(entry, before));
     }
 
@@ -92,9 +90,10 @@ record CatalogLeases(Database database) {
             case RelationDefinition relation ->
                     (!(relation instanceof TableDefinition)
                                     && before.entry(relation.oid()).isPresent())
-                            || before.relations().stream()
-                                    .anyMatch(other ->
-                                            other.oid() != relation.oid()
+                            || before.mayHaveName(relation.name()).stream()
+                                    .anyMatch(entry ->
+                                            entry instanceof RelationDefinition other
+                                                    && other.oid() != relation.oid()
                                                     && other.name().equals(relation.name()));
             case SchemaObject object ->
                     object.parentOid() == 0 || before.hasObjectOrPart(object.parentOid());

@@ -11,6 +11,7 @@ import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvDatabase;
@@ -64,7 +65,7 @@ public final class Database {
     final ReadableKeyspaces readable;
     private long publishedVersion = -1;
     private LocalSequences.Change unannounced = LocalSequences.Change.NONE;
-    private boolean allowsParallelChanges;
+    private int knownClusterVersion;
     private int nextId;
     private int reservedUntil;
 
@@ -145,12 +146,15 @@ public final class Database {
         }
     }
 
+    public Database named(String database) {
+        return database.equals(name)
+                ? this
+                : new Database(store, database, cache, waitLimit, this::unixMicros);
+    }
+
     /// That of any database, read in a transaction of its own.
     public SqlCatalog newestCatalogOf(String database) {
-        Database other =
-                database.equals(name)
-                        ? this
-                        : new Database(store, database, cache, waitLimit, this::unixMicros);
+        Database other = named(database);
         return other.computeSeparately(other::readCatalog);
     }
 
@@ -172,14 +176,19 @@ public final class Database {
     }
 
     boolean allowsParallelSchemaChanges() {
+        return allows(Feature.PARALLEL_SCHEMA_CHANGES);
+    }
+
+    /// For what a statement can also do without.
+    public boolean allows(Feature feature) {
+        if (feature.since() <= knownClusterVersion) return true;
         try {
-            if (!allowsParallelChanges)
-                store.require(Feature.PARALLEL_SCHEMA_CHANGES, "parallel schema changes");
-            allowsParallelChanges = true;
+            store.require(feature, "this statement");
         } catch (KvException | SqlException _) {
-            // One change at a time always works.
+            return false;
         }
-        return allowsParallelChanges;
+        knownClusterVersion = feature.since();
+        return true;
     }
 
     public boolean hasAvailableTables() {
@@ -204,6 +213,14 @@ public final class Database {
                 > cachedCatalog().version()) {
             var _ = computeSeparately(this::readCatalog);
         }
+    }
+
+    /// Replaces a cached catalog with another locale. It may be that of a dropped database with
+    /// this name.
+    public void requireCachedLocale(DatabaseLocale locale) {
+        if (DatabaseLocale.of(cachedCatalog()).equals(locale)) return;
+        cache.forget(name);
+        var _ = recentCatalog();
     }
 
     void endSchemaChange(SqlCatalog base, SqlCatalog published) {
@@ -253,7 +270,11 @@ public final class Database {
 
     /// The catalog whose version row has this value in the transaction's snapshot.
     SqlCatalog readCatalog(KvTransaction transaction, @Nullable Bytes versionRow) {
-        return loadCatalog(transaction::scan, versionRow);
+        Optional<SqlCatalog> advanced =
+                new CatalogHistory(this, transaction)
+                        .advance(cachedCatalog(), StoredCatalog.version(versionRow));
+        advanced.ifPresent(catalog -> cache.offer(name, catalog));
+        return advanced.orElseGet(() -> loadCatalog(transaction::scan, versionRow));
     }
 
     SqlCatalog loadCatalog(Function<KvScan, KvPage> source, @Nullable Bytes versionRow) {

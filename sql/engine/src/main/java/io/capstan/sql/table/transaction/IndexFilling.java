@@ -20,7 +20,8 @@ public record IndexFilling(Database database) {
     public boolean run() {
         try {
             boolean isComplete = true;
-            for (TableDefinition table : database.computeSeparately(database::readCatalog).tables())
+            for (TableDefinition table :
+                    database.computeSeparately(database::readCatalog).tablesWithPolicy())
                 isComplete &= complete(table).isEmpty();
             return isComplete;
         } catch (SqlException _) {
@@ -31,7 +32,7 @@ public record IndexFilling(Database database) {
 
     /// For the session whose schema change has just committed.
     public void completeLatest(Consumer<Notice> notices) {
-        for (TableDefinition table : database.cachedCatalog().tables())
+        for (TableDefinition table : database.cachedCatalog().tablesWithPolicy())
             if (table.version() == database.publishedVersion())
                 complete(table)
                         .ifPresent(why ->

@@ -26,7 +26,7 @@ public record LocalSequences(long catalogVersion, SortedMap<Integer, Long> spans
 
     public static LocalSequences of(SqlCatalog catalog) {
         SortedMap<Integer, Long> spans = new TreeMap<>();
-        if (catalog.tables().stream().anyMatch(LocalSequences::worksAlone))
+        if (catalog.tablesWithPolicy().stream().anyMatch(LocalSequences::worksAlone))
             for (SequenceDefinition sequence : catalog.sequences())
                 if (!sequence.options().cycle() && isLocal(sequence, catalog))
                     spans.put(sequence.oid(), span(sequence, catalog));
@@ -52,7 +52,7 @@ public record LocalSequences(long catalogVersion, SortedMap<Integer, Long> spans
 
     private static List<RelationDefinition> definitions(SqlCatalog catalog) {
         return Stream.<RelationDefinition>concat(
-                        catalog.tables().stream().filter(LocalSequences::worksAlone),
+                        catalog.tablesWithPolicy().stream().filter(LocalSequences::worksAlone),
                         of(catalog).spans().keySet().stream().map(catalog::sequence))
                 .toList();
     }
@@ -66,7 +66,7 @@ public record LocalSequences(long catalogVersion, SortedMap<Integer, Long> spans
     /// of them, so their values have no order that could be lost.
     private static boolean isLocal(SequenceDefinition sequence, SqlCatalog catalog) {
         List<TableDefinition> users =
-                catalog.tables().stream()
+                possibleUsers(sequence, catalog)
                         .filter(table -> columnsFrom(sequence, table).findAny().isPresent())
                         .toList();
         if (users.isEmpty())
@@ -81,6 +81,15 @@ public record LocalSequences(long catalogVersion, SortedMap<Integer, Long> spans
                         .anyMatch(LocalSequences::worksAlone);
     }
 
+    private static Stream<TableDefinition> possibleUsers(
+            SequenceDefinition sequence, SqlCatalog catalog) {
+        return Stream.concat(
+                catalog.usersOf(TableDefinition.class, sequence.oid()).stream(),
+                Stream.ofNullable(sequence.owner())
+                        .flatMap(owner ->
+                                catalog.object(TableDefinition.class, owner.tableOid()).stream()));
+    }
+
     private static boolean isNamedAfter(SequenceDefinition sequence, TableDefinition table) {
         return sequence.schemaOid() == table.schemaOid()
                 && (sequence.name().equalsIgnoreCase(table.name() + "_seq")
@@ -89,7 +98,7 @@ public record LocalSequences(long catalogVersion, SortedMap<Integer, Long> spans
 
     private static long span(SequenceDefinition sequence, SqlCatalog catalog) {
         List<SqlType> types =
-                catalog.tables().stream()
+                possibleUsers(sequence, catalog)
                         .flatMap(table -> columnsFrom(sequence, table))
                         .map(TableColumn::type)
                         .distinct()

@@ -26,7 +26,7 @@ final class ReadableKeyspaces {
     List<String> with(SqlCatalog catalog) {
         if (catalog == listed) return names;
         Set<String> all = new TreeSet<>(outsideCatalog);
-        for (TableDefinition table : catalog.tables())
+        for (TableDefinition table : catalog.tablesWithPolicy())
             if (table.storage().keyspace().transactional())
                 all.add(table.storage().keyspace().name());
         listed = catalog;

@@ -51,7 +51,7 @@ record RegionalLocks(Database database) {
     /// told.
     Set<String> unreachedByRevocation(SqlCatalog before, SqlCatalog edited) {
         List<String> narrowed =
-                before.tables().stream()
+                before.tablesWithPolicy().stream()
                         .filter(table ->
                                 table.storage().isRegional()
                                         && table.equals(edited.entry(table.oid()).orElse(null))

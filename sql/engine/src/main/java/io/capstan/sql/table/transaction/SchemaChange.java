@@ -9,6 +9,7 @@ import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -169,10 +170,10 @@ public final class SchemaChange {
         return onlineOids.contains(tableOid);
     }
 
-    /// Locks the tables and views that `edited` changes. That stops only those who hold or ask for
-    /// a table lock.
-    void lockChanged(SqlCatalog edited) {
-        SchemaLocks.modesFor(base, edited)
+    /// Locks the tables and views that have changed. That stops only those who hold or ask for a
+    /// table lock.
+    void lockChanged(CatalogChanges changes) {
+        SchemaLocks.modesFor(changes.from(base))
                 .forEach((oid, mode) ->
                         locks.lock(
                                 (RelationDefinition) base.entry(oid).orElseThrow(),
@@ -225,8 +226,9 @@ public final class SchemaChange {
     /// Buffers the writes that publish `edited`, and returns the catalog that they store.
     SqlCatalog publish(SqlCatalog edited) {
         Map<Integer, String> unused = new LinkedHashMap<>(newStorage);
-        unused.putAll(StoredCatalog.storageOf(base));
-        for (int id : StoredCatalog.storageOf(edited).keySet()) {
+        CatalogChanges changes = edited.changesSince(base);
+        unused.putAll(StoredCatalog.storageOf(changes.earlier(TableDefinition.class)));
+        for (int id : StoredCatalog.storageOf(changes.later(TableDefinition.class)).keySet()) {
             unused.remove(id);
             if (recordedAsGarbage.contains(id)) deleteGarbage(id);
         }
@@ -243,8 +245,7 @@ public final class SchemaChange {
     }
 
     private List<Bytes> lockedVersionRows() {
-        return base.tables().stream()
-                .filter(table -> locks.mode(table.oid()) != null)
+        return base.among(TableDefinition.class, new TreeSet<>(locks.lockedOids())).stream()
                 .map(TableVersionRow::of)
                 .filter(row -> row.keyspace().equals(database.keyspace()))
                 .map(TableVersionRow::key)

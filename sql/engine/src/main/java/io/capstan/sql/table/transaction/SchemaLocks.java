@@ -1,9 +1,11 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -27,28 +29,32 @@ import org.jspecify.annotations.Nullable;
 final class SchemaLocks {
     private SchemaLocks() {}
 
-    /// The mode for each table and view of `base` that needs a lock, by oid.
-    static Map<Integer, TableLockMode> modesFor(SqlCatalog base, SqlCatalog edited) {
+    /// The mode for each table and view that existed before and needs a lock, by oid.
+    static Map<Integer, TableLockMode> modesFor(CatalogChanges changes) {
+        SqlCatalog base = changes.before();
+        SqlCatalog edited = changes.after();
         Map<Integer, TableLockMode> modes = new TreeMap<>();
-        for (RelationDefinition relation : base.relations()) {
+        for (RelationDefinition relation :
+                changes.withAffected().earlier(RelationDefinition.class)) {
             TableLockMode mode = modeFor(relation, edited);
             if (mode != null) modes.put(relation.oid(), mode);
             else if (!base.childrenConcerningWriters(relation.oid())
                     .equals(edited.childrenConcerningWriters(relation.oid())))
                 modes.put(relation.oid(), TableLockMode.EXCLUSIVE);
         }
-        for (TableDefinition table : edited.tables()) {
+        for (TableDefinition table : changes.later(TableDefinition.class)) {
             for (ForeignKey key : table.foreignKeys()) {
                 if (!(base.entry(table.oid()).orElse(null) instanceof TableDefinition old
                         && old.foreignKeys().contains(key)))
                     modes.putIfAbsent(key.parentOid(), TableLockMode.EXCLUSIVE);
             }
         }
-        var edits = new CatalogEdits(base, edited);
+        var edits = new CatalogEdits(changes);
         for (int oid : edits.regroupedOids())
             modes.putIfAbsent(oid, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
-        addComments(base, edited, modes);
-        addComments(edited, base, modes);
+        for (ObjectComment comment : changes.earlierAndLater(ObjectComment.class))
+            if (!ObjectProperty.isStoredIn(comment))
+                modes.putIfAbsent(comment.objectOid(), TableLockMode.SHARE_UPDATE_EXCLUSIVE);
         for (int oid : edits.referencedOids()) modes.putIfAbsent(oid, TableLockMode.ACCESS_SHARE);
         modes.keySet().removeIf(oid -> !canBeLocked(base.entry(oid).orElse(null)));
         return modes;
@@ -100,14 +106,6 @@ final class SchemaLocks {
                 && table.columns().equals(old.columns())
                 && table.allIndexes().containsAll(old.allIndexes())
                 && constraints.equals(old.constraintOids());
-    }
-
-    private static void addComments(
-            SqlCatalog one, SqlCatalog other, Map<Integer, TableLockMode> modes) {
-        for (ObjectComment comment : one.comments()) {
-            if (!comment.equals(other.entry(comment.oid()).orElse(null)))
-                modes.putIfAbsent(comment.objectOid(), TableLockMode.SHARE_UPDATE_EXCLUSIVE);
-        }
     }
 
     private static boolean canBeLocked(@Nullable CatalogEntry entry) {

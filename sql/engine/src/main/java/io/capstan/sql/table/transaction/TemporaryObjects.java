@@ -15,7 +15,6 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.TableClauses;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,9 +82,7 @@ public final class TemporaryObjects {
     public SqlCatalog over(SqlCatalog permanent) {
         if (entries.isEmpty()) return permanent;
         if (!permanent.equals(lastPermanent)) {
-            List<CatalogEntry> all = new ArrayList<>(permanent.entries());
-            all.addAll(entries);
-            combined = withoutOrphans(new SqlCatalog(permanent.version(), all));
+            combined = withoutOrphans(permanent.withAll(entries));
             lastPermanent = permanent;
         }
         return combined;
@@ -96,7 +93,7 @@ public final class TemporaryObjects {
     SqlCatalog takeFrom(SqlCatalog edited, @Nullable SqlCatalog unchanged) {
         boolean hasSchema = edited.entry(SchemaDefinition.TEMPORARY.oid()).isPresent();
         if (!hasSchema && entries.isEmpty()) return edited;
-        List<CatalogEntry> own = ownEntries(edited);
+        List<CatalogEntry> own = edited.temporaryEntries();
         if (own.size() > MAX_ENTRIES)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
@@ -105,21 +102,11 @@ public final class TemporaryObjects {
         SqlCatalog permanent =
                 unchanged != null
                         ? unchanged
-                        : new SqlCatalog(
-                                edited.version(),
-                                edited.entries().stream()
-                                        .filter(entry -> !SchemaDefinition.isTemporary(entry.oid()))
-                                        .toList());
+                        : edited.replacing(own.stream().map(CatalogEntry::oid).toList(), List.of());
         replace(own);
         combined = edited;
         lastPermanent = permanent;
         return permanent;
-    }
-
-    private static List<CatalogEntry> ownEntries(SqlCatalog catalog) {
-        return catalog.entries().stream()
-                .filter(entry -> SchemaDefinition.isTemporary(entry.oid()))
-                .toList();
     }
 
     @SuppressWarnings("ReferenceEquality") // most statements change nothing, and must not compare
@@ -134,7 +121,7 @@ public final class TemporaryObjects {
         SqlCatalog rest = catalog;
         for (boolean found = true; found; ) {
             found = false;
-            for (CatalogEntry entry : ownEntries(rest)) {
+            for (CatalogEntry entry : rest.temporaryEntries()) {
                 if (!isOrphan(entry, rest)) continue;
                 rest = rest.without(entry.oid());
                 found = true;
@@ -196,10 +183,8 @@ public final class TemporaryObjects {
     /// The tables of which a commit drops or empties.
     public static List<TableDefinition> tablesWith(
             TableClauses.OnCommit action, SqlCatalog catalog) {
-        return catalog.properties().stream()
-                .map(ObjectComment::objectOid)
-                .filter(SchemaDefinition::isTemporary)
-                .distinct()
+        return catalog.temporaryEntries().stream()
+                .map(CatalogEntry::oid)
                 .filter(oid -> ObjectProperty.ON_COMMIT.of(catalog, oid).contains(action.name()))
                 .flatMap(oid -> catalog.entry(oid).stream())
                 .map(TableDefinition.class::cast)
@@ -222,10 +207,10 @@ public final class TemporaryObjects {
         for (TableDefinition table : dropped) catalog = without(table, catalog);
         if (!dropped.isEmpty()) {
             catalog = withoutOrphans(catalog);
-            replace(ownEntries(catalog));
+            replace(catalog.temporaryEntries());
         }
         Set<Integer> used = new TreeSet<>();
-        for (CatalogEntry entry : ownEntries(catalog)) {
+        for (CatalogEntry entry : catalog.temporaryEntries()) {
             if (entry instanceof TableDefinition table) used.addAll(table.storageIds());
             if (entry instanceof SequenceDefinition sequence) used.add(sequence.counterId());
         }
@@ -239,7 +224,7 @@ public final class TemporaryObjects {
         SqlCatalog rest = catalog.without(table.oid());
         for (SqlCatalog.Reference reference : rest.referencesTo(table.oid()))
             rest = rest.with(rest.table(reference.child().oid()).without(reference.key().oid()));
-        for (CatalogEntry entry : ownEntries(rest))
+        for (CatalogEntry entry : rest.temporaryEntries())
             if (entry instanceof ObjectComment comment && isPartOf(table, comment.objectOid()))
                 rest = rest.without(comment.oid());
         return rest;

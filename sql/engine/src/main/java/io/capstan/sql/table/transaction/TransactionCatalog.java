@@ -5,6 +5,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
@@ -193,14 +194,20 @@ public final class TransactionCatalog {
         if (database.temporary().areBeingEdited()) return;
         SchemaChange change = Objects.requireNonNull(schemaChange);
         lockEdits();
-        for (TableDefinition table : committed.tables()) {
+        for (TableDefinition table :
+                committed.among(TableDefinition.class, statementChanges().withAffected().oids())) {
             if (usedTableOids.contains(table.oid()) || (inBlock && discardsRowsOf(table)))
                 change.excludeWritersIfChanged(table.oid(), catalog());
         }
     }
 
+    /// Earlier statements have locked what they changed.
+    private CatalogChanges statementChanges() {
+        return catalog().changesSince(Objects.requireNonNullElse(editBase, committed));
+    }
+
     private void lockEdits() {
-        Objects.requireNonNull(schemaChange).lockChanged(catalog());
+        Objects.requireNonNull(schemaChange).lockChanged(statementChanges());
         if (!catalogLock.isShared()) return;
         catalogLock.lock(
                 new CatalogEdits(
@@ -248,7 +255,12 @@ public final class TransactionCatalog {
                 load.isPresent()
                         && (editBase == null
                                 || !Collections.disjoint(
-                                        StoredCatalog.storageOf(editBase).keySet(), storageIds));
+                                        StoredCatalog.storageOf(
+                                                        editBase.among(
+                                                                TableDefinition.class,
+                                                                List.of(table.oid())))
+                                                .keySet(),
+                                        storageIds));
         return load;
     }
 
@@ -308,7 +320,7 @@ public final class TransactionCatalog {
         SchemaChange change = Objects.requireNonNull(schemaChange);
         lockVersion();
         checks.catalogLocked();
-        change.lockChanged(catalog());
+        change.lockChanged(catalog().changesSince(committed));
         dependencies.requireVersions(store);
         tableLocks.fences().endWithCommit(store);
         SqlCatalog published = change.publish(permanentCatalog());

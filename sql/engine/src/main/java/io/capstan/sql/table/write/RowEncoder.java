@@ -60,6 +60,7 @@ record RowEncoder(StoredTable table, WriteContext context) {
     }
 
     private @Nullable Bytes encodeIfSmall(@Nullable Object[] row) {
+        setVersion(row);
         if (leastBytes(row) > context.chunkThresholdBytes()) return null;
         Bytes whole = table.format().value(row);
         return whole.length() <= context.chunkThresholdBytes() ? whole : null;
@@ -67,10 +68,19 @@ record RowEncoder(StoredTable table, WriteContext context) {
 
     /// Returns false if the row is large; `out` is then of no use.
     boolean appendIfSmall(@Nullable Object[] row, WireWriter out) {
+        setVersion(row);
         if (leastBytes(row) > context.chunkThresholdBytes()) return false;
         int start = out.size();
         table.format().writeValue(row, out);
         return out.size() - start <= context.chunkThresholdBytes();
+    }
+
+    /// A row of a key-value table has no place for its `xmin`, and merged rows could not keep it.
+    void setVersion(@Nullable Object[] row) {
+        TableDefinition definition = table.definition();
+        if (row.length > definition.columns().size())
+            row[definition.columns().size()] =
+                    definition.storage().keyspace().transactional() ? context.rowVersion() : null;
     }
 
     private static long leastBytes(@Nullable Object[] row) {

@@ -65,7 +65,9 @@ public final class RowRules {
     void applyDefault(@Nullable Object[] row, int position) {
         if (RowMarkers.DEFAULT.equals(row[position]))
             row[position] =
-                    position < columns.size() ? defaultValue(position, row) : context.newRowId();
+                    position < columns.size()
+                            ? defaultValue(position, row)
+                            : position == columns.size() ? null : context.newRowId();
     }
 
     /// BEFORE triggers see no values in generated columns.
@@ -75,6 +77,7 @@ public final class RowRules {
     }
 
     void generate(@Nullable Object[] row) {
+        encoder().setVersion(row);
         for (int set : sets) sortMembers(row, table.definition().position(set));
         for (int i = 0; i < columns.size(); i++) {
             if (columns.get(i).defaultValue() instanceof ColumnDefault.Generated)

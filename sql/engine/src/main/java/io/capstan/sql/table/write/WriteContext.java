@@ -6,6 +6,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
 import io.capstan.sql.table.statistics.SessionStatistics;
+import org.jspecify.annotations.Nullable;
 
 /// What changing a table needs of the session.
 public interface WriteContext extends TableContext {
@@ -38,6 +39,9 @@ public interface WriteContext extends TableContext {
 
     /// A key for a row of a table without primary key.
     Bytes newRowId();
+
+    /// The `xmin` of the rows that the transaction writes; null until the cluster can store it.
+    @Nullable Long rowVersion();
 
     /// Fails unless the user may draw from the sequence in a default of the table.
     void requireDrawing(TableDefinition table, int sequenceOid);

@@ -48,6 +48,19 @@ public final class IcuLocale {
                 .toList();
     }
 
+    /// `en_US` for what Windows calls `English_United States.1252`; any other name as it is.
+    public static String unixName(String name) {
+        if (!name.matches("[A-Z][a-z]+_.*")) return name;
+        String words = name.replaceFirst("\\.\\d+$", "");
+        for (ULocale each : ULocale.getAvailableLocales())
+            if (words.equals(
+                    each.getDisplayLanguage(ULocale.ENGLISH)
+                            + "_"
+                            + each.getDisplayCountry(ULocale.ENGLISH)))
+                return each.getLanguage() + "_" + each.getCountry();
+        return name;
+    }
+
     public String tag() {
         return tag;
     }

@@ -1,0 +1,57 @@
+-- In a Swedish database: a, B, z, å, ä. By code point: B, a, z, ä, å.
+select 'a' < 'B', 'a' < 'B' collate "C", 'a' < 'B' collate "default", 'a'::name < 'B', 'B' between 'a' and 'c', 'a' < any ('{B}');
+select greatest('a', 'B'), least('ä', 'å'), ('a', 1) < ('B', 1), array['a'] < array['B'], 'a'::char(2) < 'B', upper('ß'), chr(97) < chr(66);
+select datlocprovider, datcollate, datctype, daticulocale, current_setting('lc_collate') from pg_database where datname = current_database();
+create domain word as text check (value >= 'a');
+create type pair as (w text, n int);
+create table t (k varchar(9) primary key, w word, plain text collate "C", doc jsonb, p pair, list text[]);
+insert into t select x, x, x, jsonb_build_object('k', x, x, 1), (x, 1)::pair, array[x] from unnest('{z,B,ä,a,å}'::text[]) x;
+create index on t ((doc ->> 'k'));
+create index on t ((case when doc ? 'a' then 'a' else 'B' end));
+create index on t (lower(w) desc);
+create index on t (plain collate "default");
+create index on t (w text_pattern_ops);
+select k from t order by k; -- ordered
+select k from t where k > 'a' order by k desc limit 3; -- ordered
+select k from t order by w; -- ordered
+select k from t order by plain; -- ordered
+select k from t order by plain || k; -- ordered
+select k from t where plain collate "default" >= 'B' order by plain collate "default"; -- ordered
+select k from t order by p; -- ordered
+select k from t order by list; -- ordered
+select k from t where doc ->> 'k' > 'a' order by doc ->> 'k'; -- ordered
+select k from t where doc ->> 'k' = 'B';
+select k from t where case when doc ? 'a' then 'a' else 'B' end > 'a';
+select k from t where lower(w) < 'z';
+select k from t where w like 'B%';
+select k from t where w > 'a';
+select k from t where w in ('B', 'a');
+select k from t where k like 'a%' or k = plain;
+select min(k), max(w), max(plain), string_agg(k, '' order by k), array_agg(distinct doc ->> 'k'), percentile_disc(0) within group (order by k) from t;
+select k, rank() over (order by doc::text) from t;
+select * from (values ('B'), ('a')) v (x) group by 1 having x > '' order by 1; -- ordered
+select 'B' union select 'a' order by 1; -- ordered
+select * from jsonb_each_text('{"B": 1, "a": 2}') order by key; -- ordered
+select (jsonb_each('{"B": 1, "a": 2}')).* order by 1; -- ordered
+with recursive r (x) as (select 'B' union all select 'a' from r where x > 'a') select * from r order by x; -- ordered
+create function words() returns setof text language sql as $$ values ('B'), ('a') $$;
+select words() order by 1; -- ordered
+create function precedes(a text, b text) returns bool language plpgsql as $$ begin return a < b; end $$;
+select precedes('a', 'B');
+prepare compare (text, text) as select $1 < $2;
+execute compare ('a', 'B');
+create view v as select k, 'x' || w as joined, 1::text as one from t where k > 'a';
+select * from v order by joined; -- ordered
+create table copied as select *, 'B' as b from v;
+alter table copied add primary key (joined), add foreign key (k) references t, alter one type varchar(3);
+select joined from copied order by 1; -- ordered
+delete from t where k = 'B';
+create table parted (x text) partition by range (x);
+create table early partition of parted for values from ('a') to ('C');
+create table late partition of parted default;
+insert into parted select k from t;
+select tableoid::regclass, x from parted where x < 'z';
+select pg_get_viewdef('v'), pg_collation_for('a'::text);
+select indexdef from pg_indexes where tablename = 't';
+select attname, attcollation from pg_attribute where attrelid = 't'::regclass and attnum > 0;
+select column_name, collation_name from information_schema.columns where table_name = 't';
