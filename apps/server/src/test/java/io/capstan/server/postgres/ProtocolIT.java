@@ -294,12 +294,12 @@ class ProtocolIT {
         assertThat(client.readUntil('Z')).isEqualTo("E:25P03 closed");
     }
 
-    /// This client sends the two bytes that `é` has in UTF-8. In LATIN1 they are two characters.
+    /// This client sends one byte for each character.
     @Test
     void textIsConvertedFromAndToTheClientsEncoding() throws IOException {
         assertThat(client.query("set client_encoding = latin1")).contains("LATIN1");
-        assertThat(client.query("select 'é' || length('é')")).contains("D:é2");
-        assertThat(client.query("select 'é' || repeat('a', 200000)")).contains("D:éa");
+        assertThat(client.query("select 'é' || length('é')")).contains("D:0xe931");
+        assertThat(client.query("select 'é' || repeat('a', 200000)")).contains("D:0xe961");
         assertThat(client.query("select chr(8364)")).contains("22P05");
         assertThat(client.query("copy t to stdout binary")).contains("0A000");
         assertThat(client.query("copy t to stdout (encoding utf8)")).contains("0A000");

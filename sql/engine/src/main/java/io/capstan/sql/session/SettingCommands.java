@@ -51,8 +51,16 @@ record SettingCommands(SessionContext context) {
         return Setting.all().stream()
                 .map(setting ->
                         new SystemSession.Setting(
-                                setting,
+                                setting.sqlName(),
                                 setting.withoutUnit(context.settings().get(setting)),
+                                setting.unit().orElse(null),
+                                setting.description(),
+                                new SystemSession.AcceptedValues(
+                                        setting.isReadOnly(),
+                                        setting.typeName(),
+                                        setting.bounds(),
+                                        setting.choices()),
+                                setting.withoutUnit(setting.initialValue()),
                                 setting.withoutUnit(context.settings().resetValue(setting)),
                                 context.settings().source(setting)))
                 .toList();

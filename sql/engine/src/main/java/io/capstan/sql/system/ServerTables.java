@@ -108,34 +108,28 @@ final class ServerTables {
 
     private static SystemTable<?> pgSettings() {
         return inPgCatalog("pg_settings", 12_104, objects -> objects.session().settings().stream())
-                .column("name", TEXT, row -> row.definition().sqlName())
+                .column("name", TEXT, Setting::name)
                 .column("setting", TEXT, Setting::value)
-                .column("unit", TEXT, row -> row.definition().unit().orElse(null))
+                .column("unit", TEXT, Setting::unit)
                 .nulls(TEXT, "category")
-                .column("short_desc", TEXT, row -> row.definition().description())
+                .column("short_desc", TEXT, Setting::description)
                 .nulls(TEXT, "extra_desc")
-                .column("context", TEXT, row -> row.definition().isReadOnly() ? "internal" : "user")
-                .column("vartype", TEXT, row -> row.definition().typeName())
+                .column("context", TEXT, row -> row.accepted().isReadOnly() ? "internal" : "user")
+                .column("vartype", TEXT, row -> row.accepted().typeName())
                 .column("source", TEXT, Setting::source)
                 .column(
                         "min_val",
                         TEXT,
-                        row -> row.definition().bounds().stream().findFirst().orElse(null))
+                        row -> row.accepted().bounds().stream().findFirst().orElse(null))
                 .column(
                         "max_val",
                         TEXT,
-                        row -> row.definition().bounds().stream().skip(1).findFirst().orElse(null))
+                        row -> row.accepted().bounds().stream().skip(1).findFirst().orElse(null))
                 .column(
                         "enumvals",
                         TEXT.array(),
-                        row ->
-                                row.definition().choices().isEmpty()
-                                        ? null
-                                        : row.definition().choices())
-                .column(
-                        "boot_val",
-                        TEXT,
-                        row -> row.definition().withoutUnit(row.definition().initialValue()))
+                        row -> row.accepted().choices().isEmpty() ? null : row.accepted().choices())
+                .column("boot_val", TEXT, Setting::initialValue)
                 .column("reset_val", TEXT, Setting::resetValue)
                 .nulls(TEXT, "sourcefile")
                 .nulls(INT4, "sourceline")

@@ -17,7 +17,6 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
-import io.capstan.sql.session.setting.SettingDefinition;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.table.statistics.DatabaseCounters;
@@ -29,11 +28,26 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// What the system tables and functions need to know of the session that uses them.
 public interface SystemSession extends TypeContext {
     /// A row of `pg_settings`. With a unit, the value is a plain number.
-    record Setting(SettingDefinition definition, String value, String resetValue, String source) {}
+    record Setting(
+            String name,
+            String value,
+            @Nullable String unit,
+            String description,
+            AcceptedValues accepted,
+            String initialValue,
+            String resetValue,
+            String source) {}
+
+    /// What a setting can be set to.
+    ///
+    /// @param bounds the least and the greatest number, or none
+    record AcceptedValues(
+            boolean isReadOnly, String typeName, List<String> bounds, List<String> choices) {}
 
     /// What ALTER DATABASE or ALTER ROLE has stored, as `name=value`. An empty name stands for all.
     record StoredSetting(String database, String role, String assignment) {}

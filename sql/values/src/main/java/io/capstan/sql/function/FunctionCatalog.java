@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An immutable set of functions and operators. Its errors have no position; the binder adds it.
 public final class FunctionCatalog {
-    public static final FunctionCatalog EMPTY = new FunctionCatalog(List.of(), false);
+    public static final FunctionCatalog EMPTY = new FunctionCatalog(null, List.of(), false);
 
     /// A call with more arguments fails with 54023.
     private static final int MAX_ARGUMENTS = 100;
@@ -27,18 +27,34 @@ public final class FunctionCatalog {
 
     private final boolean isForPrintedText;
 
-    private FunctionCatalog(List<FunctionDefinition> definitions, boolean isForPrintedText) {
+    /// Has the names that this one adds nothing to, so that a session's own catalog is small.
+    private final @Nullable FunctionCatalog base;
+
+    private FunctionCatalog(
+            @Nullable FunctionCatalog base,
+            List<FunctionDefinition> additions,
+            boolean isForPrintedText) {
+        this.base = base;
         this.isForPrintedText = isForPrintedText;
         byName = new LinkedHashMap<>();
         defaultCollation = null;
-        this.definitions = List.copyOf(definitions);
-        for (FunctionDefinition definition : definitions)
-            byName.computeIfAbsent(definition.name(), _ -> new ArrayList<>()).add(definition);
+        this.definitions =
+                base == null
+                        ? List.copyOf(additions)
+                        : Stream.concat(base.definitions.stream(), additions.stream()).toList();
+        for (FunctionDefinition definition : additions)
+            byName.computeIfAbsent(
+                            definition.name(),
+                            name ->
+                                    new ArrayList<>(
+                                            base == null ? List.of() : base.overloads(name)))
+                    .add(definition);
     }
 
     private FunctionCatalog(FunctionCatalog same, Collation defaultCollation) {
         definitions = same.definitions;
         byName = same.byName;
+        base = same.base;
         isForPrintedText = same.isForPrintedText;
         this.defaultCollation = defaultCollation;
     }
@@ -57,14 +73,13 @@ public final class FunctionCatalog {
     public FunctionCatalog with(Consumer<FunctionRegistry> additions) {
         var all = new ArrayList<>(definitions);
         additions.accept(new FunctionRegistry(all));
-        return new FunctionCatalog(all, isForPrintedText);
+        return new FunctionCatalog(null, all, isForPrintedText);
     }
 
     /// One of `additions` hides a built-in operator with its name and types.
     public FunctionCatalog withOperators(
             List<FunctionDefinition> additions, boolean forPrintedText) {
-        return new FunctionCatalog(
-                Stream.concat(definitions.stream(), additions.stream()).toList(), forPrintedText);
+        return new FunctionCatalog(this, additions, forPrintedText);
     }
 
     /// The name of an operator that stands in the text with its operands. Printed text has the
@@ -173,7 +188,9 @@ public final class FunctionCatalog {
     }
 
     public List<FunctionDefinition> overloads(String name) {
-        return byName.getOrDefault(name, List.of());
+        List<FunctionDefinition> own = byName.get(name);
+        if (own != null) return own;
+        return base == null ? List.of() : base.overloads(name);
     }
 
     private static SqlException unresolved(

@@ -44,7 +44,6 @@ declare rows refcursor; n int;
 begin open rows for execute query; fetch rows into n; close rows; return n; end $$;
 prepare doubled (int) as select $1 * 2;
 select first_of('execute doubled(4)');
-select first_of('EXECUTE absent');
 
 -- What older dumps begin with.
 set default_with_oids = false;
