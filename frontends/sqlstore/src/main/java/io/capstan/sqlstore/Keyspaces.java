@@ -124,7 +124,9 @@ public final class Keyspaces {
         var _ = version.has(Feature.LOCAL_STATEMENTS);
         try {
             List<Keyspace> listed =
-                    asKeyspaces(readCatalog(options -> client.catalog(options).tables()));
+                    asKeyspaces(
+                            readCatalog(
+                                    options -> client.catalog(options).tablesWithoutCommitWait()));
             lastListed = listed;
             return listed;
         } catch (CapstanException failure) {

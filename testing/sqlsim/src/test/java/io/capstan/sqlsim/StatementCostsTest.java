@@ -66,6 +66,22 @@ class StatementCostsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aDumpReadsTheSystemTablesWithoutRequests() {
+        SqlConnection session = connect(1);
+        run(
+                session,
+                "create table t (id int)",
+                "begin isolation level repeatable read, read only",
+                "select 1 from pg_class",
+                "lock t in access share mode");
+        run(connect(2), "create table later (id int)");
+        requests = 0;
+        assertThat(run(session, "select count(*) from pg_tables where tablename in ('t', 'later')"))
+                .containsExactly(1L);
+        assertThat(requests).isZero();
+    }
+
+    @Test
     void aSlowBlockSendsOneRequestForEachLock() {
         SqlConnection session = connect(1);
         run(

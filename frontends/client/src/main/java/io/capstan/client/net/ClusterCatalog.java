@@ -48,12 +48,18 @@ public final class ClusterCatalog {
 
     /// All tables, by name.
     public List<TableEntry> tables() {
-        List<TableEntry> tables = all(CatalogKeys.TABLES, ClusterCatalog::table);
+        List<TableEntry> tables = tablesWithoutCommitWait();
         List<Bytes> marks = all(CatalogKeys.COMMIT_WAIT, Row::key);
         return tables.stream()
                 .map(table ->
                         table.withCommitWait(marks.contains(CatalogKeys.commitWait(table.name()))))
                 .toList();
+    }
+
+    /// The same with one read instead of two, as if no table had commit wait.
+    @Internal
+    public List<TableEntry> tablesWithoutCommitWait() {
+        return all(CatalogKeys.TABLES, ClusterCatalog::table);
     }
 
     /// The table of this name; an unknown name is refused with `CAP-1301`.

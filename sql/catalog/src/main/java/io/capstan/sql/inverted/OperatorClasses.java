@@ -129,6 +129,7 @@ public final class OperatorClasses {
     /// The extension that the class of an index comes from.
     public static Optional<InstalledExtension> extensionOf(
             OperatorClass operatorClass, SqlCatalog catalog) {
+        if (operatorClass.equals(OperatorClass.ORDERED)) return Optional.empty();
         return find(operatorClass.method(), operatorClass.name())
                 .flatMap(entry ->
                         catalog.objects(InstalledExtension.class).stream()

@@ -45,6 +45,7 @@ public enum ObjectProperty {
 
     /// The words; none if the object does not have the property.
     public List<String> of(SqlCatalog catalog, int objectOid) {
+        if (catalog.childrenOf(ObjectComment.class, objectOid).isEmpty()) return List.of();
         return entries(catalog, objectOid).stream().flatMap(entry -> entry.text().lines()).toList();
     }
 

@@ -269,8 +269,13 @@ final class SchemaEdit {
     }
 
     boolean isNameTaken(int schemaOid, String name) {
-        return context.names().relation(catalog().schema(schemaOid).name(), name).isPresent()
-                || catalog().index(schemaOid, name).isPresent();
+        return catalog().relation(schemaOid, name).isPresent()
+                || catalog().index(schemaOid, name).isPresent()
+                || (catalog().schema(schemaOid).name().equals(SchemaDefinition.PUBLIC.name())
+                        && change.mayBeKeyValueTable(name)
+                        && context.names()
+                                .relation(SchemaDefinition.PUBLIC.name(), name)
+                                .isPresent());
     }
 
     /// Whether a relation or index can get the name. If not, fails unless `ifNotExists`.

@@ -94,6 +94,7 @@ final class StorageUpdate {
             newIndexes.clear();
         }
         if (newIndexes.isEmpty() && !hasNewNotNull(old, table) && !hasNewCheck(old, table)) return;
+        if (isEmpty(table)) return;
         if (edit.change().keepsWriters(table.oid())) {
             edit.asOwnerOf(
                     table, () -> new TableBuilder(context, table).rebuildIndexes(newIndexes));
@@ -110,6 +111,10 @@ final class StorageUpdate {
         edit.asOwnerOf(
                 table,
                 () -> fill(table, context.writable(table).stored().scanAll(context), newIndexes));
+    }
+
+    private boolean isEmpty(TableDefinition table) {
+        return context.transaction().schema().isNewAndEmpty(table);
     }
 
     /// A rewrite shows its progress like an index build.
@@ -202,7 +207,7 @@ final class StorageUpdate {
             TableDefinition parent = edit.table(key.parentOid());
             (parent.isPartitioned() ? edit.catalog().withDescendants(parent) : List.of(parent))
                     .forEach(edit.change()::excludeWriters);
-            new TableBuilder(context, table).validateForeignKey(key);
+            if (!isEmpty(table)) new TableBuilder(context, table).validateForeignKey(key);
         }
     }
 

@@ -71,7 +71,7 @@ final class TableExpressions {
                 old.with(
                         new NewTexts(edit)
                                 .bindings(
-                                        edit.catalog().objects().stream()
+                                        edit.catalog().childrenOf(SchemaObject.class, 0).stream()
                                                 .map(SchemaObject::oid)
                                                 .toList())));
     }

@@ -60,6 +60,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The session as functions, casts and system tables see it.
@@ -230,6 +231,11 @@ final class SessionValues
     @Override
     public Optional<DatabaseLocale> localeOf(String name) {
         return context.shown().localeOf(name);
+    }
+
+    @Override
+    public <T> T keptByDump(Class<T> type, Supplier<T> computation) {
+        return context.shown().keptByDump(type, computation);
     }
 
     @Override

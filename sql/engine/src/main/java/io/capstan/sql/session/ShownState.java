@@ -23,6 +23,7 @@ final class ShownState {
     private final SessionContext context;
     private final Map<String, Optional<DatabaseLocale>> locales = new TreeMap<>();
     private @Nullable SqlCatalog catalog;
+    private @Nullable Object keptByDump;
     private @Nullable Map<Integer, StatisticsSummary> statistics;
     private @Nullable ClusterActivity clusterActivity;
     private Supplier<List<SystemSession.Prepared>> preparedStatements = List::of;
@@ -38,6 +39,7 @@ final class ShownState {
     }
 
     void forgetCatalog() {
+        keptByDump = null;
         catalog = null;
     }
 
@@ -88,5 +90,15 @@ final class ShownState {
             return Optional.of(DatabaseLocale.of(catalog()));
         return locales.computeIfAbsent(
                 database, name -> StoredLocale.readAtHand(context.database().store(), name));
+    }
+
+    <T> T keptByDump(Class<T> type, Supplier<T> computation) {
+        if (!context.settings().isDumping()) return computation.get();
+        T value =
+                keptByDump != null && type.isInstance(keptByDump)
+                        ? type.cast(keptByDump)
+                        : computation.get();
+        keptByDump = value;
+        return value;
     }
 }

@@ -9,6 +9,7 @@ import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.type.BuiltInCollation;
 import io.capstan.sql.type.SqlType;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +114,11 @@ record CollationInfo(SchemaDefinition schema, CollationDefinition definition)
     }
 
     private static Stream<CollationInfo> all(CatalogObjects objects) {
+        Set<Integer> listed = objects.listedOids();
+        if (listed != null)
+            return listed.stream()
+                    .filter(oid -> oid != 0)
+                    .flatMap(oid -> find(objects, oid).stream());
         return Stream.concat(
                 BuiltInCollation.all().map(CollationInfo::of),
                 objects.catalog().objects(CollationDefinition.class).stream()

@@ -18,7 +18,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// `pg_depend`, by which `pg_dump` orders its output. Like PostgreSQL, it leaves out what depends
@@ -44,8 +44,7 @@ final class Dependencies {
     }
 
     static SystemTable<?> pgDepend() {
-        return SystemTable.inPgCatalog(
-                        "pg_depend", 2608, objects -> new Dependencies(objects).all())
+        return SystemTable.inPgCatalog("pg_depend", 2608, objects -> of(objects).rows.stream())
                 .column("classid", OID, row -> row.object().systemTable())
                 .column("objid", OID, row -> row.object().oid())
                 .column("objsubid", INT4, row -> row.object().column())
@@ -56,7 +55,14 @@ final class Dependencies {
                 .build();
     }
 
-    private Stream<Row> all() {
+    private static Dependencies of(CatalogObjects objects) {
+        Supplier<Dependencies> collected = () -> new Dependencies(objects).collect();
+        return objects.listedOids() == null
+                ? objects.session().keptByDump(Dependencies.class, collected)
+                : collected.get();
+    }
+
+    private Dependencies collect() {
         objects.entries(RelationDefinition.class)
                 .forEach(relation ->
                         add(relation(relation.oid(), 0), relation.schemaOid(), 0, NORMAL));
@@ -72,7 +78,7 @@ final class Dependencies {
         }
         objects.entries(SchemaObject.class).forEach(this::addObject);
         objects.uses().forEach(this::addUse);
-        return rows.stream();
+        return this;
     }
 
     private @Nullable Address find(int oid) {

@@ -49,6 +49,7 @@ enum SystemKey {
                     "pg_index.indrelid",
                     "pg_constraint.oid",
                     "pg_type.oid",
+                    "pg_collation.oid",
                     "pg_enum.enumtypid",
                     "pg_description.objoid",
                     "pg_sequence.seqrelid",

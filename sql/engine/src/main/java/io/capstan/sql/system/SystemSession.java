@@ -28,6 +28,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the system tables and functions need to know of the session that uses them.
@@ -119,6 +120,10 @@ public interface SystemSession extends TypeContext {
 
     /// The names of all databases.
     List<String> databases();
+
+    /// For a value that depends only on the catalog and the search path. A dump, which asks several
+    /// times, keeps it.
+    <T> T keptByDump(Class<T> type, Supplier<T> computation);
 
     /// Empty if the database is down.
     Optional<DatabaseLocale> localeOf(String database);

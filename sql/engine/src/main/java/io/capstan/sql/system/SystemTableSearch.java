@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// entries that can have such a row.
 final class SystemTableSearch implements VirtualTable.Search {
     /// After so many lookups, all rows are computed at once.
-    private static final int MAX_LOOKUPS = 256;
+    private static final int MAX_LOOKUPS = 128;
 
     private final SystemTable<?> table;
     private final CatalogObjects objects;

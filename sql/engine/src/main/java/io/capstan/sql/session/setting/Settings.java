@@ -113,14 +113,15 @@ public final class Settings {
             return valueIn(atTransactionStart.session(), Setting.DEFAULT_READ_ONLY);
         if (setting == Setting.TRANSACTION_DEFERRABLE)
             return valueIn(atTransactionStart.session(), Setting.DEFAULT_DEFERRABLE);
-        if (setting == Setting.LC_COLLATE) return sortLocale;
-        if (setting == Setting.LC_CTYPE) return characterLocale;
+
         if (setting == Setting.IS_SUPERUSER)
             return roles.isSuperuser(parsed().user()) ? "on" : "off";
         return initialValue(setting);
     }
 
     private String initialValue(SettingDefinition setting) {
+        if (setting == Setting.LC_COLLATE) return sortLocale;
+        if (setting == Setting.LC_CTYPE) return characterLocale;
         return setting instanceof Setting known
                 ? ofNode.getOrDefault(known, known.initialValue())
                 : setting.initialValue();

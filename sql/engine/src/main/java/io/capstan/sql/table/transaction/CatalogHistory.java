@@ -40,7 +40,9 @@ record CatalogHistory(Database database, KvTransaction transaction) {
             for (int oid : step.oids()) out.varint(oid);
             if (out.size() <= MAX_BYTES) end = out.size();
         }
-        transaction.put(database.keyspace(), StorageKeys.CATALOG_HISTORY, out.take().slice(0, end));
+        Bytes row = out.take().slice(0, end);
+        database.writtenHistory = row;
+        transaction.put(database.keyspace(), StorageKeys.CATALOG_HISTORY, row);
     }
 
     /// The catalog of this version; empty unless the steps lead from it back to `known`.
@@ -66,7 +68,9 @@ record CatalogHistory(Database database, KvTransaction transaction) {
 
     private List<Step> stepsBackFrom(long version) {
         List<Step> steps = new ArrayList<>();
-        Bytes row = transaction.get(database.keyspace(), StorageKeys.CATALOG_HISTORY);
+        Bytes row = database.writtenHistory;
+        if (row == null || version != database.publishedVersion() || row.longAt(0) != version)
+            row = transaction.get(database.keyspace(), StorageKeys.CATALOG_HISTORY);
         if (row == null) return steps;
         var in = new WireReader(row);
         if (in.i64() != version) return steps;

@@ -6,7 +6,9 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ final class CatalogLock {
 
     private final Database database;
     private final KvTransaction store;
+    private final Set<Integer> keptPrivileges = new LinkedHashSet<>();
     private boolean sharesGate;
     private boolean holdsVersion;
 
@@ -71,21 +74,30 @@ final class CatalogLock {
 
     /// Waits for the transactions whose claims conflict with these. Nobody else knows an object
     /// that is not `committed`.
-    void lock(CatalogClaims claims, SqlCatalog committed) {
+    void lock(CatalogClaims claims, SqlCatalog committed, TableLocks tables) {
         Predicate<CatalogClaims.Claim> isKnown = claim -> committed.hasObjectOrPart(claim.oid());
         lock(claims.exclusive().stream().filter(isKnown), KvTransaction.LockMode.EXCLUSIVE);
-        lock(claims.shared().stream().filter(isKnown), KvTransaction.LockMode.SHARED);
+        share(claims.shared().stream().filter(isKnown), tables);
     }
 
     /// Makes a REVOKE on the tables that are locked for more than a reference wait. It would fail
     /// the transaction.
     void keepPrivileges(TableLocks tables) {
-        if (isShared())
-            lock(
-                    tables.lockedOids().stream()
-                            .filter(oid -> tables.mode(oid) != TableLockMode.ACCESS_SHARE)
-                            .map(CatalogClaims::privileges),
-                    KvTransaction.LockMode.SHARED);
+        if (isShared()) share(Stream.empty(), tables);
+    }
+
+    /// One request also keeps the privileges on the tables that were locked since the last.
+    private void share(Stream<CatalogClaims.Claim> claims, TableLocks tables) {
+        List<Integer> oids =
+                tables.lockedOids().stream()
+                        .filter(oid ->
+                                !keptPrivileges.contains(oid)
+                                        && tables.mode(oid) != TableLockMode.ACCESS_SHARE)
+                        .toList();
+        lock(
+                Stream.concat(claims, oids.stream().map(CatalogClaims::privileges)),
+                KvTransaction.LockMode.SHARED);
+        keptPrivileges.addAll(oids);
     }
 
     private void lock(Stream<CatalogClaims.Claim> claims, KvTransaction.LockMode mode) {

@@ -43,6 +43,9 @@ public final class Database {
 
     private static final int IDS_PER_RESERVATION = 64;
 
+    /// A session that uses up its ids reserves twice as many, up to these.
+    private static final int MAX_IDS_PER_RESERVATION = 1024;
+
     /// After this many conflicts, a separate transaction fails the statement with 40001.
     private static final int MAX_ATTEMPTS = 20;
 
@@ -68,6 +71,10 @@ public final class Database {
     private int knownClusterVersion;
     private int nextId;
     private int reservedUntil;
+    private int reservationSize = IDS_PER_RESERVATION;
+
+    /// The [CatalogHistory] that this session has written last, whether that committed or not.
+    @Nullable Bytes writtenHistory;
 
     public Database(
             KvDatabase store,
@@ -164,7 +171,8 @@ public final class Database {
         if (temporary.areBeingEdited()) return temporary.newId();
         if (nextId == reservedUntil) {
             nextId = computeSeparately(this::reserveIds);
-            reservedUntil = nextId + IDS_PER_RESERVATION;
+            reservedUntil = nextId + reservationSize;
+            reservationSize = Math.min(2 * reservationSize, MAX_IDS_PER_RESERVATION);
         }
         return nextId++;
     }
@@ -172,7 +180,9 @@ public final class Database {
     /// Drops the reserved ids unless this session made the catalog. Otherwise the database may have
     /// been dropped and created again, and have given them to others.
     void beginSchemaChange(SqlCatalog base) {
-        if (base.version() != publishedVersion) nextId = reservedUntil;
+        if (base.version() == publishedVersion) return;
+        nextId = reservedUntil;
+        reservationSize = IDS_PER_RESERVATION;
     }
 
     boolean allowsParallelSchemaChanges() {
@@ -249,7 +259,7 @@ public final class Database {
         Bytes stored =
                 transaction.lock(keyspace, StorageKeys.NEXT_ID, KvTransaction.LockMode.EXCLUSIVE);
         long first = stored == null ? FIRST_ID : stored.longAt(0);
-        transaction.put(keyspace, StorageKeys.NEXT_ID, Bytes.ofLong(first + IDS_PER_RESERVATION));
+        transaction.put(keyspace, StorageKeys.NEXT_ID, Bytes.ofLong(first + reservationSize));
         return Math.toIntExact(first);
     }
 

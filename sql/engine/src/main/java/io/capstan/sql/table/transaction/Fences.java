@@ -160,6 +160,11 @@ final class Fences {
         });
     }
 
+    /// The commit after [#endWithCommit] has succeeded.
+    void committed() {
+        own.values().removeIf(fence -> fence.mode() != TableLockMode.SHARE);
+    }
+
     /// Makes the commit depend on the version of a table that the session has locked. That replaces
     /// the check of an ordinary writer, which no fence passes.
     void requireVersion(TableVersionRow row, TableLockMode held, KvTransaction transaction) {

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// What a transaction holds once it changes the schema: the catalog's lock, table locks, and
 /// storage that nobody else can see yet. A rollback to a savepoint keeps all of these.
@@ -52,6 +53,7 @@ public final class SchemaChange {
 
     private final List<Consumer<SqlCatalog>> afterCommit = new ArrayList<>();
     private int unpublishedId = -1;
+    private @Nullable List<String> keyspaceNames;
 
     SchemaChange(
             Database database,
@@ -91,6 +93,14 @@ public final class SchemaChange {
         return id;
     }
 
+    /// It lists the cluster's tables once, since a statement chooses many names.
+    public boolean mayBeKeyValueTable(String name) {
+        if (keyspaceNames == null)
+            keyspaceNames =
+                    database.store().keyspacesAtHand().stream().map(Keyspace::name).toList();
+        return keyspaceNames.contains(name);
+    }
+
     /// Whether no other transaction knows the storage.
     public boolean hasCreated(int storageId) {
         return newStorage.containsKey(storageId);
@@ -123,8 +133,9 @@ public final class SchemaChange {
         if (base.entry(oid).isEmpty() || fencedOids.contains(oid)) return;
         // This transaction has converted the table, and its TableSwitch keeps the writers away.
         if (!base.table(oid).storage().keyspace().transactional()) return;
+        TableLockMode held = locks.mode(oid);
         locks.lock(base.table(oid), TableLockMode.EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE);
-        afterTableLock.run();
+        if (locks.mode(oid) != held) afterTableLock.run();
         locks.fences().set(TableVersionRow.of(base.table(oid)), TableLockMode.EXCLUSIVE);
         locks.fences().requireOwn(oid, transaction);
         fencedOids.add(oid);

@@ -620,7 +620,15 @@ public final class SqlTransaction {
     }
 
     private boolean isCatalogVerified() {
-        return needsNoCatalogRead || checks.isUpToDate() || levels.readsAtReplicas();
+        // Only locks move the snapshot of REPEATABLE READ, in which a dump runs thousands of
+        // statements.
+        return needsNoCatalogRead
+                || checks.isUpToDate()
+                || levels.readsAtReplicas()
+                || (isolation == Isolation.SNAPSHOT
+                        && !tableLocks.isEmpty()
+                        && checks.wasEverVerified()
+                        && !writesOrLocks());
     }
 
     private void verifyCatalogInSnapshot() {

@@ -9,6 +9,7 @@ import io.capstan.sql.store.KvTransaction.LockMode;
 import io.capstan.sql.store.LockOwner;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.syntax.TableLockMode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -114,8 +115,12 @@ final class TableLockHolder {
 
     private boolean lockAlone(int oid, @Nullable TableLockMode held, TableLockMode mode) {
         boolean hasWriterKey = held != null && held.excludesWriters();
-        return lock(oid, MAINTENANCE, LockMode.EXCLUSIVE)
-                && (hasWriterKey || lock(oid, 0, LockMode.EXCLUSIVE))
+        // Behind the exclusive key of the row lockers, the order of the next two does not matter.
+        boolean inOneRequest = !hasWriterKey && mode.conflictsWith(TableLockMode.ROW_SHARE);
+        List<Bytes> keys = new ArrayList<>(place.keys(oid, MAINTENANCE));
+        if (inOneRequest) keys.addAll(place.keys(oid, 0));
+        return lock(keys, LockMode.EXCLUSIVE, waits)
+                && (hasWriterKey || inOneRequest || lock(oid, 0, LockMode.EXCLUSIVE))
                 && (!mode.conflictsWith(TableLockMode.ACCESS_SHARE)
                         || lock(oid, READERS, LockMode.EXCLUSIVE));
     }

@@ -51,6 +51,7 @@ public final class TableLocks {
     private final long token;
     private final Fences fences;
     private final Map<Integer, TableLockMode> held = new LinkedHashMap<>();
+    private final List<Entry> heldEntries = new ArrayList<>();
     private volatile List<Entry> entries = List.of();
     private volatile List<Integer> writtenOids = List.of();
     private @Nullable TableLockHolder holder;
@@ -206,6 +207,8 @@ public final class TableLocks {
                     postpones ? Wait.NEVER : wait)) {
                 fences.strengthen(relation.oid(), wanted);
                 held.put(relation.oid(), wanted);
+                if (before != null) heldEntries.remove(new Entry(relation.oid(), before, true));
+                heldEntries.add(new Entry(relation.oid(), wanted, true));
                 return;
             }
         } finally {
@@ -306,6 +309,7 @@ public final class TableLocks {
         if (releasing == null) return;
         holder = null;
         held.clear();
+        heldEntries.clear();
         deadlocked = false;
         try {
             fences.removeAll(releasing);
@@ -316,8 +320,7 @@ public final class TableLocks {
     }
 
     private void publish(@Nullable Entry awaited) {
-        List<Entry> all = new ArrayList<>();
-        held.forEach((oid, mode) -> all.add(new Entry(oid, mode, true)));
+        List<Entry> all = new ArrayList<>(heldEntries);
         shared.forEach((oid, mode) -> all.add(new Entry(oid, mode, true)));
         if (awaited != null) all.add(awaited);
         entries = Collections.unmodifiableList(all);

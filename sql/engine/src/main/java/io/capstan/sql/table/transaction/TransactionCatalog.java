@@ -86,6 +86,14 @@ public final class TransactionCatalog {
         return !hasUsed(table) && committed.entry(table.oid()).equals(Optional.of(table));
     }
 
+    /// Whether the transaction has created the table, and has not used its rows since.
+    public boolean isNewAndEmpty(TableDefinition table) {
+        return !hasUsed(table)
+                && committed.entry(table.oid()).isEmpty()
+                && hasCreated(table.storage().id())
+                && table.storage().keyspace().transactional();
+    }
+
     boolean hasUsed(TableDefinition table) {
         return usedTableOids.contains(table.oid());
     }
@@ -213,7 +221,8 @@ public final class TransactionCatalog {
                 new CatalogEdits(
                                 Objects.requireNonNullElse(editBase, committed), permanentCatalog())
                         .claims(),
-                committed);
+                committed,
+                tableLocks);
         hasUnlockedEdits = false;
         requireNoConflictingChange();
     }
@@ -327,6 +336,7 @@ public final class TransactionCatalog {
         catalogLock.recordCommit(committed, published);
         boolean affectsLeases = new CatalogLeases(database).areAffected(committed, published);
         store.commit();
+        tableLocks.fences().committed();
         tableLocks.ended(store);
         database.endSchemaChange(committed, published);
         database.temporary().commit(published);
