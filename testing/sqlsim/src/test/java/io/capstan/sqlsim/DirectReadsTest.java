@@ -76,6 +76,14 @@ class DirectReadsTest extends SimulatedSqlCases {
         assertThat(query("select 2 / count(*) from t where k = $1")).containsExactly(1L);
     }
 
+    @Test
+    void eachRunGetsAPlanThatFitsItsValues() {
+        String sql = "select v from t where id = 1 and $1 = 1 or id = 2 and $1 = 2";
+        for (long id : List.of(1L, 1L, 2L, 2L, 1L, 2L))
+            assertThat(on(reader.process(), () -> reader.execute(sql, id)).numbers())
+                    .containsExactly(10 * id);
+    }
+
     private List<Long> query(String sql) {
         return on(reader.process(), () -> reader.execute(sql, 1L)).numbers();
     }

@@ -20,4 +20,10 @@ public interface PlanningContext extends StatementContext {
 
     /// The value of a setting such as `enable_hashjoin`.
     boolean isEnabled(String setting);
+
+    /// Fails with 42501 unless the user may call the routine.
+    void requireExecute(int routineOid);
+
+    /// Announces work that may take too long for the event loop.
+    void requireThread();
 }

@@ -163,11 +163,13 @@ public final class RangeScan {
                             KeyRanges.within(first.ranges, read.page().routingKeys()),
                             limit);
         maxExamined = Integer.MAX_VALUE;
+        // After a short part, the caller may have enough.
+        boolean wasLong = readsAhead();
         raiseLimit();
         // Without an order, the shards take turns, and so all of them work.
         List<Piece> rest = divideRest(first.ranges, read, program.needsOrder());
         queue.addAll(program.needsOrder() ? 0 : queue.size(), rest);
-        if (readsAhead()) startParts(program);
+        if (wasLong) startParts(program);
         return read;
     }
 

@@ -5,7 +5,6 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.syntax.Expr;
-import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
@@ -27,29 +26,7 @@ public final class EmbeddedExpression extends Embedded {
     public EmbeddedExpression(String text, Query syntax, VariableScope scope, String contextLabel) {
         super(text, scope, contextLabel);
         query = new EmbeddedStatement(text, syntax, scope, contextLabel, PREFIX.length());
-        sole = soleExpression(syntax);
-    }
-
-    /// The only thing that the query selects, if it has no other clause and no subquery.
-    static @Nullable Expr soleExpression(Query query) {
-        if (!(query.body() instanceof Query.Select select)
-                || !query.equals(Query.of(select))
-                || select.items().size() != 1
-                || !select.from().isEmpty()
-                || select.where() != null
-                || !select.groupBy().isEmpty()
-                || select.having() != null
-                || !select.windows().isEmpty()) return null;
-        Expr expr = select.items().getFirst().expr();
-        return Exprs.isStar(expr) || hasSubquery(expr) ? null : expr;
-    }
-
-    private static boolean hasSubquery(Expr expr) {
-        return expr instanceof Expr.ScalarSubquery
-                || expr instanceof Expr.Exists
-                || expr instanceof Expr.ArraySubquery
-                || expr instanceof Expr.SubqueryComparison
-                || Exprs.children(expr).stream().anyMatch(EmbeddedExpression::hasSubquery);
+        sole = syntax.soleExpression();
     }
 
     /// The type of the value that [#evaluate] has just returned.

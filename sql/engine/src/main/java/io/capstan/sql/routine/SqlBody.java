@@ -60,7 +60,7 @@ public final class SqlBody implements RoutineBody {
                 && !routine.returnsVoid()
                 && !routine.returnsRow()
                 && statements.getFirst().syntax() instanceof Query query
-                && EmbeddedExpression.soleExpression(query) != null)
+                && query.soleExpression() != null)
             soleExpression = new EmbeddedExpression(text, query, scope, "SQL expression");
     }
 
@@ -176,7 +176,7 @@ public final class SqlBody implements RoutineBody {
                 && !definition.options().isSecurityDefiner()
                 && definition.options().settings().isEmpty()
                 && statements.getFirst().syntax() instanceof Query query
-                && EmbeddedExpression.soleExpression(query) != null;
+                && query.soleExpression() != null;
     }
 
     /// A void function returns NULL, unless it stands for an expression of that type.

@@ -31,7 +31,8 @@ final class DirectRun {
     final DirectRows rows;
     private final SessionContext context;
     private final LoopOffers offers;
-    private final RowPlan plan;
+    private final PlanVariants plans;
+    private RowPlan plan;
     private final CatalogNamespace plannedFor;
     private final @Nullable Object[] parameters;
     private final long catalogVersion;
@@ -39,11 +40,12 @@ final class DirectRun {
 
     private DirectRun(
             EngineSession session,
-            RowPlan plan,
+            PlanVariants plans,
             CatalogNamespace plannedFor,
             @Nullable Object[] parameters,
             TableDefinition table) {
-        this.plan = plan;
+        this.plans = plans;
+        plan = plans.latest();
         this.plannedFor = plannedFor;
         this.parameters = parameters;
         context = session.context();
@@ -56,16 +58,16 @@ final class DirectRun {
 
     static @Nullable DirectRun of(
             EngineSession session,
-            RowPlan plan,
+            PlanVariants plans,
             CatalogNamespace plannedFor,
             @Nullable Object[] parameters) {
-        TableDefinition table = plan.directTable();
+        TableDefinition table = plans.latest().directTable();
         Settings settings = session.context().settings();
         return table != null
                         && settings.isolation() == Isolation.READ_COMMITTED
                         && settings.parsed().level() == null
                         && session.offers().mayReadDirectly()
-                ? new DirectRun(session, plan, plannedFor, parameters, table)
+                ? new DirectRun(session, plans, plannedFor, parameters, table)
                 : null;
     }
 
@@ -79,6 +81,11 @@ final class DirectRun {
 
     private @Nullable KvDirectRead findAndSend() {
         if (!context.names().equals(plannedFor) || plan.isOutdated()) return null;
+        RowPlan fitting = plans.find(parameters);
+        if (fitting == null
+                || (!fitting.equals(plan) && (!fitting.isReplayable() || fitting.isOutdated())))
+            return null;
+        plan = fitting;
         var _ = plan.openWithoutTransaction(parameters).next();
         KvDirectRead.Request request = rows.request();
         Database database = context.database();

@@ -93,7 +93,10 @@ record NamedStatements(EngineSession session) {
         return new Plan.Described(
                 plan.columns(),
                 plan.rowPlan(),
-                _ -> plan.run(arguments(execute, found.parameterTypes())));
+                _ -> {
+                    @Nullable Object[] values = arguments(execute, found.parameterTypes());
+                    return use.apply((RowPlan) prepared.planFor(values)).run(values);
+                });
     }
 
     /// The statement with the prepared query, whose parameters become the context's variables.

@@ -211,6 +211,24 @@ final class NestedStatements {
     }
 
     private Plan plan(EmbeddedStatement statement, Frame frame) {
+        if (statement.syntax() instanceof Command.DeclareCursor
+                || statement.syntax() instanceof Command.Explain)
+            return planWithValues(statement, frame);
+        Plan generic = genericPlan(statement, frame);
+        return generic instanceof RowPlan rows
+                ? rows.variants().get(frame.values(), _ -> planWithValues(statement, frame))
+                : generic;
+    }
+
+    private Plan planWithValues(EmbeddedStatement statement, Frame frame) {
+        return statement.bind(
+                frame,
+                variables ->
+                        new StatementPlanner(session, null, variables, frame.values())
+                                .plan(statement.syntax()));
+    }
+
+    private Plan genericPlan(EmbeddedStatement statement, Frame frame) {
         if (statement.cachedPlan(frame) instanceof Cached(Plan plan)
                 && (plan instanceof RowPlan rows
                         ? !rows.isOutdated()
@@ -220,7 +238,7 @@ final class NestedStatements {
                         frame,
                         variables ->
                                 new Cached(
-                                        new StatementPlanner(session, null, variables)
+                                        new StatementPlanner(session, null, variables, null)
                                                 .plan(statement.syntax())))
                 .plan();
     }

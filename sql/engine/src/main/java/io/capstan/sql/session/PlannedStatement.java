@@ -23,6 +23,7 @@ import io.capstan.sql.table.transaction.IndexFilling;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
+import io.capstan.sql.type.UnreadValue;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -226,7 +227,7 @@ final class PlannedStatement implements PreparedStatement {
                         .run(
                                 mode(false),
                                 () ->
-                                        ((RowPlan) currentPlan())
+                                        ((RowPlan) planFor(parameters))
                                                 .runAsCursor(parameters, firstRows)));
     }
 
@@ -238,7 +239,8 @@ final class PlannedStatement implements PreparedStatement {
                 || context.state().started() != null
                 || !(plan instanceof RowPlan rows)) return null;
         enter();
-        return DirectRun.of(session, rows, Objects.requireNonNull(plannedFor), parameters);
+        return DirectRun.of(
+                session, rows.variants(), Objects.requireNonNull(plannedFor), parameters);
     }
 
     ShortRun beginOnLoop(@Nullable Object[] parameters, boolean last) {
@@ -247,7 +249,7 @@ final class PlannedStatement implements PreparedStatement {
     }
 
     StatementResult attempt(@Nullable Object[] parameters, StatementRunner.Mode mode) {
-        StatementResult result = currentPlan().run(parameters);
+        StatementResult result = planFor(parameters).run(parameters);
         if (mode == StatementRunner.Mode.SINGLE_WRITE
                 || mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE) {
             result.bufferAll(Long.MAX_VALUE);
@@ -296,7 +298,25 @@ final class PlannedStatement implements PreparedStatement {
         return first;
     }
 
-    /// The plan for the transaction's catalog.
+    /// The plan for the transaction's catalog, and for these values.
+    Plan planFor(@Nullable Object[] parameters) {
+        Plan generic = currentPlan();
+        if (generic instanceof RowPlan rows) return rows.variants().get(parameters, this::planWith);
+        boolean needsValues =
+                !executesAnother()
+                        && generic.rowPlan()
+                                .filter(rows -> !rows.assumptions().isEmpty())
+                                .isPresent();
+        return needsValues
+                ? planWith(UnreadValue.readAll(parameters, parameterTypes(), context.functions()))
+                : generic;
+    }
+
+    private Plan planWith(@Nullable Object[] values) {
+        return new StatementPlanner(session, parameterTypes, null, values).plan(statement);
+    }
+
+    /// The plan for the transaction's catalog, and for any values.
     Plan currentPlan() {
         CatalogNamespace names = context.names();
         // A command can refer to a cursor or prepared statement that has been replaced.

@@ -8,6 +8,7 @@ import io.capstan.sql.dml.DmlPlan;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.ExecutionStatistics;
+import io.capstan.sql.plan.Assumptions;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
@@ -46,6 +47,7 @@ final class RowPlan implements Plan {
     private final BoundStatement bound;
     private final boolean isReplayable;
     private @Nullable List<TableDefinition> tables;
+    private @Nullable PlanVariants variants;
     private final Optional<List<ResultColumn>> columns;
 
     RowPlan(Statement statement, StatementBinder binder, SessionContext context) {
@@ -97,6 +99,16 @@ final class RowPlan implements Plan {
 
     List<SqlType> parameterTypes() {
         return bound.parameterTypes();
+    }
+
+    Assumptions assumptions() {
+        return bound.estimates().assumptions();
+    }
+
+    /// For a plan that was made without values.
+    PlanVariants variants() {
+        if (variants == null) variants = new PlanVariants(this, bound, context);
+        return variants;
     }
 
     boolean onlyReads() {
@@ -325,9 +337,10 @@ final class RowPlan implements Plan {
         return explain(new PlanPrinter(bound.estimates(), showsCosts, analyzed));
     }
 
-    /// Needs no transaction.
+    /// The variant that ran last. Needs no transaction.
     List<String> explainWithoutConstants() {
-        return explain(new PlanPrinter(bound.estimates(), true, null).withoutConstants());
+        RowPlan ran = variants().latest();
+        return ran.explain(new PlanPrinter(ran.bound.estimates(), true, null).withoutConstants());
     }
 
     private List<String> explain(PlanPrinter printer) {

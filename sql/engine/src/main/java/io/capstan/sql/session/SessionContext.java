@@ -153,6 +153,16 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
+    public void requireExecute(int routineOid) {
+        access.requireExecute(routineOid);
+    }
+
+    @Override
+    public void requireThread() {
+        deadline.requireThread();
+    }
+
+    @Override
     public void requireDrawing(TableDefinition table, int sequenceOid) {
         if (!access.isSuperuser() && !access.rights().hasByName(table, Privilege.WRITE))
             access.require(names().catalog().sequence(sequenceOid), SqlPrivilege.bits("wU"));

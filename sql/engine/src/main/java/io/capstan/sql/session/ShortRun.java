@@ -55,7 +55,7 @@ final class ShortRun {
     private StatementResult compute() {
         if (++passes > 1) runner.rewind(begun);
         if (passes > MAX_PASSES
-                || !(statement.currentPlan() instanceof RowPlan plan && plan.isReplayable()))
+                || !(statement.planFor(parameters) instanceof RowPlan plan && plan.isReplayable()))
             throw Suspension.NEEDS_THREAD;
         if (passes == 1)
             optimistic = commits() && plan.onlyWrites() && session.offers().mayBeOptimistic();

@@ -1,6 +1,7 @@
 package io.capstan.sql.session;
 
 import io.capstan.sql.access.LargeObjectRights;
+import io.capstan.sql.binder.InlinedFunctions;
 import io.capstan.sql.binder.ModificationBinder;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.VariableValues;
@@ -8,6 +9,7 @@ import io.capstan.sql.binder.Variables;
 import io.capstan.sql.ddl.DdlStatements;
 import io.capstan.sql.dml.DmlPlan;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
@@ -18,6 +20,7 @@ import io.capstan.sql.syntax.RoleStatement;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.syntax.TuningDdl;
+import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
@@ -28,12 +31,15 @@ import org.jspecify.annotations.Nullable;
 /// Makes the plan of any statement.
 ///
 /// @param parameterTypes those that are known so far; null if the statement must have no parameters
+/// @param values those of the parameters or variables; null for a plan that must serve any
+@SuppressWarnings("ArrayRecordComponent") // Planners are never compared.
 record StatementPlanner(
         EngineSession session,
         @Nullable List<SqlType> parameterTypes,
-        @Nullable Variables variables) {
+        @Nullable Variables variables,
+        @Nullable Object @Nullable [] values) {
     StatementPlanner(EngineSession session, @Nullable List<SqlType> parameterTypes) {
-        this(session, parameterTypes, null);
+        this(session, parameterTypes, null, null);
     }
 
     /// Whether the statement uses the catalog or rows. Others run without the store.
@@ -56,10 +62,10 @@ record StatementPlanner(
         return switch (statement) {
             case Query _, Dml _ -> rowPlan(statement);
             case Ddl ddl ->
-                    values -> {
+                    given -> {
                         if (ddl instanceof TuningDdl.Cluster cluster && cluster.table() == null)
                             session.context().state().requireNoBlock("CLUSTER");
-                        session.context().useVariables(new VariableValues(variables, () -> values));
+                        session.context().useVariables(new VariableValues(variables, () -> given));
                         return changeSchema(
                                 ddl instanceof Ddl.CreateSchema schema
                                         ? SchemaElements.named(schema, session.context().access())
@@ -175,6 +181,28 @@ record StatementPlanner(
     }
 
     private StatementBinder binder() {
+        return newBinder().forRunning(values, this::bodyToInline);
+    }
+
+    /// A read of the past checks each call against today's catalog. Inside a standard body, the
+    /// names of the session are not at hand.
+    private Optional<InlinedFunctions.Body> bodyToInline(int oid) {
+        SessionContext context = session.context();
+        context.deadline().requireThread();
+        if (context.transaction().readsThePast() || context.routines().standardBodyOid() != 0)
+            return Optional.empty();
+        CatalogNamespace names = context.names();
+        return names.catalog()
+                .object(RoutineDefinition.class, oid)
+                .map(routine ->
+                        new InlinedFunctions.Body(
+                                routine,
+                                routine.body().language() == RoutineDefinition.Language.STANDARD
+                                        ? names.forBody(oid)
+                                        : names));
+    }
+
+    private StatementBinder newBinder() {
         SessionContext context = session.context();
         ModificationBinder nested = DmlPlan.binder(context);
         return parameterTypes == null

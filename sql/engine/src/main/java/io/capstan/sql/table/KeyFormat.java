@@ -51,20 +51,28 @@ public record KeyFormat(int storageId, List<IndexDefinition.Part> parts, List<Sq
 
     Span span(IndexRange range) {
         Bytes prefix = key(range.prefix().toArray());
-        if (range.lower() == null && range.upper() == null) return Span.ofPrefix(prefix);
+        if (range.lower() == null && range.upper() == null && !range.skipsNulls())
+            return Span.ofPrefix(prefix);
         int part = range.prefix().size();
         boolean descending = parts.get(part).descending();
         IndexRange.Bound first = descending ? range.upper() : range.lower();
         IndexRange.Bound last = descending ? range.lower() : range.upper();
+        Span all = range.skipsNulls() ? withoutNulls(prefix, part) : Span.ofPrefix(prefix);
         return new Span(
-                first == null ? prefix : boundary(prefix, part, first.value(), !first.inclusive()),
-                last == null
-                        ? prefix.prefixEnd()
-                        : boundary(prefix, part, last.value(), last.inclusive()));
+                first == null
+                        ? all.from()
+                        : boundary(prefix, part, first.value(), !first.inclusive()),
+                last == null ? all.to() : boundary(prefix, part, last.value(), last.inclusive()));
+    }
+
+    private Span withoutNulls(Bytes prefix, int part) {
+        return parts.get(part).nullsFirst()
+                ? new Span(boundary(prefix, part, null, true), prefix.prefixEnd())
+                : new Span(prefix, boundary(prefix, part, null, false));
     }
 
     /// The point before or after all keys that continue with this value.
-    private Bytes boundary(Bytes prefix, int part, Object value, boolean after) {
+    private Bytes boundary(Bytes prefix, int part, @Nullable Object value, boolean after) {
         WireWriter out = new WireWriter(USUAL_KEY_BYTES).raw(prefix);
         write(out, part, value);
         return after ? out.take().prefixEnd() : out.take();

@@ -1,6 +1,7 @@
 package io.capstan.sql.table;
 
 import io.capstan.sql.plan.ComputedIndex;
+import io.capstan.sql.plan.InvertedIndex;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Index;
@@ -10,6 +11,7 @@ import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.ScanPages;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.relation.TableReader;
+import io.capstan.sql.relation.TokenQuery;
 import io.capstan.sql.relation.Traffic;
 import io.capstan.sql.schema.TableDefinition;
 import java.util.ArrayList;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A partition or child, shown with the columns of a table above it. Columns correspond by name.
 /// The rows end with `tableoid` and `ctid`, which have values only if it is `located`.
-public final class MemberTable implements BaseTable, ComputedIndex.Owner {
+public final class MemberTable implements BaseTable, ComputedIndex.Owner, InvertedIndex.Owner {
     private final StoredTable own;
     private final boolean located;
     private final List<Column> columns = new ArrayList<>();
@@ -35,6 +37,7 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner {
 
     private final List<Index> indexes = new ArrayList<>();
     private final List<ComputedIndex> computedIndexes = new ArrayList<>();
+    private final List<InvertedIndex> invertedIndexes = new ArrayList<>();
     private final Map<String, Index> ownIndexes = new LinkedHashMap<>();
 
     MemberTable(StoredTable above, StoredTable own, boolean located) {
@@ -59,11 +62,16 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner {
                     .or(() -> index.primary() ? Optional.of(unsearchable(index)) : Optional.empty())
                     .ifPresent(indexes::add);
         for (ComputedIndex computed : own.computedIndexes())
-            map(computed.index())
+            map(computed).ifPresent(computedIndexes::add);
+        for (InvertedIndex inverted : own.invertedIndexes())
+            map(inverted.definition())
                     .ifPresent(index ->
-                            computedIndexes.add(
-                                    new ComputedIndex(
-                                            index, computed.keys(), computed.predicate())));
+                            invertedIndexes.add(new InvertedIndex(index, inverted.parts())));
+    }
+
+    private Optional<ComputedIndex> map(ComputedIndex computed) {
+        return map(computed.index())
+                .map(index -> new ComputedIndex(index, computed.keys(), computed.predicate()));
     }
 
     /// Empty if the index has a column that the table above lacks.
@@ -167,6 +175,11 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner {
     }
 
     @Override
+    public List<InvertedIndex> invertedIndexes() {
+        return Collections.unmodifiableList(invertedIndexes);
+    }
+
+    @Override
     public boolean covers(Index index, BitSet wanted) {
         return own.covers(ownIndex(index), ownColumns(wanted));
     }
@@ -205,10 +218,21 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner {
             return program -> {
                 ScanPages.Page page = pages.next(program);
                 if (!(page instanceof ScanPages.Rows(RowCursor stored))) return page;
-                return new ScanPages.Rows(() -> {
-                    @Nullable Object[] row = stored.next();
-                    return row == null ? null : up(row);
-                });
+                return new ScanPages.Rows(shown(stored));
+            };
+        }
+
+        @Override
+        public @Nullable RowCursor search(
+                TokenQuery query, BitSet wanted, Runnable checkInterrupt) {
+            RowCursor found = rows.search(query, ownColumns(wanted), checkInterrupt);
+            return found == null ? null : shown(found);
+        }
+
+        private RowCursor shown(RowCursor stored) {
+            return () -> {
+                @Nullable Object[] row = stored.next();
+                return row == null ? null : up(row);
             };
         }
 

@@ -3,6 +3,7 @@ package io.capstan.sql.table;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.cell.CellIndex;
@@ -63,6 +64,7 @@ public final class StoredTable
     private final List<Index> indexes = new ArrayList<>();
     private final List<ComputedIndex> computedIndexes = new ArrayList<>();
     private final List<InvertedIndex> invertedIndexes = new ArrayList<>();
+    private final List<IndexDefinition> withUserObjects = new ArrayList<>();
     private final Map<String, KeyFormat> keyFormats = new LinkedHashMap<>();
     private final BitSet allColumns = new BitSet();
     private final int[] keyPositions;
@@ -133,8 +135,9 @@ public final class StoredTable
             if (index == null || index.isPrimary() || index.state() != IndexDefinition.State.VALID)
                 continue;
             if (index.isSimple()) addIndex(index);
-            else if (functions != null && !appliesUserOperator(index))
-                addComputedIndex(index, functions);
+            else if (functions != null
+                    && !appliesUserOperator(index)
+                    && !addComputedIndex(index, functions)) withUserObjects.add(index);
         }
         computedIndexes.add(RowLocations.INDEX);
         allColumns.set(0, columns.size());
@@ -178,26 +181,35 @@ public final class StoredTable
                                         .isPresent());
     }
 
-    private void addComputedIndex(IndexDefinition index, Namespace functions) {
+    /// Indexes that name a user's functions or types need the namespace, which is still making this
+    /// table while the constructor runs.
+    private void addIndexesWithUserObjects() {
+        while (names != null && !withUserObjects.isEmpty()) {
+            var _ = addComputedIndex(withUserObjects.getFirst(), names);
+            withUserObjects.removeFirst();
+        }
+    }
+
+    private boolean addComputedIndex(IndexDefinition index, Namespace functions) {
         RowScope scope =
                 StatementBinder.forDefinitions(functions).scope(definition.name(), columns);
         try {
             List<Expression> keys = new ArrayList<>();
             for (IndexDefinition.Part part : index.parts()) {
-                String sql =
+                RowExpression key =
                         part.expression() == null
-                                ? Identifiers.quote(definition.column(part.column()).name())
-                                : part.expression().sql();
-                keys.add(
-                        scope.value(Parser.parseExpression(sql), Clause.INDEX_EXPRESSION)
-                                .expression());
+                                ? scope.value(
+                                        Parser.parseExpression(
+                                                Identifiers.quote(
+                                                        definition.column(part.column()).name())),
+                                        Clause.INDEX_EXPRESSION)
+                                : scope.value(part.expression(), Clause.INDEX_EXPRESSION);
+                keys.add(key.expression());
             }
             Expression predicate =
                     index.predicate() == null
                             ? Constant.TRUE
-                            : scope.condition(
-                                            Parser.parseExpression(index.predicate().sql()),
-                                            Clause.INDEX_PREDICATE)
+                            : scope.condition(index.predicate(), Clause.INDEX_PREDICATE)
                                     .expression();
             var computed = new ComputedIndex(describe(index), keys, predicate);
             List<SqlType> types = keys.stream().map(Expression::type).toList();
@@ -205,8 +217,10 @@ public final class StoredTable
             else if (computed.index().ordered())
                 invertedIndexes.add(new InvertedIndex(computed, InvertedPart.of(index, types)));
             keyFormats.put(index.name(), new KeyFormat(index.storageId(), index.parts(), types));
+            return true;
         } catch (SqlException _) {
             // It uses a column that a view does not see, or that a schema change is replacing.
+            return false;
         }
     }
 
@@ -254,11 +268,13 @@ public final class StoredTable
 
     @Override
     public List<ComputedIndex> computedIndexes() {
+        addIndexesWithUserObjects();
         return Collections.unmodifiableList(computedIndexes);
     }
 
     @Override
     public List<InvertedIndex> invertedIndexes() {
+        addIndexesWithUserObjects();
         return Collections.unmodifiableList(invertedIndexes);
     }
 

@@ -32,10 +32,13 @@ final class Grammar {
     private final Randomness random;
 
     Grammar(long seed) throws IOException {
-        random = new Randomness(seed);
-        for (String file : List.of("values", "queries", "changes", "errors"))
-            read(file + ".grammar");
+        this(seed, List.of("values", "queries", "changes", "errors"));
         rules.put("call", CallRules.alternatives());
+    }
+
+    Grammar(long seed, List<String> files) throws IOException {
+        random = new Randomness(seed);
+        for (String file : files) read(file + ".grammar");
     }
 
     /// The lines of a resource, without comments and blank lines.

@@ -46,6 +46,19 @@ class LockRowsTest {
     }
 
     @Test
+    void aChangedRowIsCheckedAgainstASubqueryThatBecameAJoin() {
+        first.execute("create index on jobs (tries); commit");
+        first.execute(BEGIN + "; update jobs set tries = id where id < 3");
+        String update =
+                "update jobs set done = true where exists (select from (values (0), (2), (0)) v (n) where n = tries)";
+        assertThat(second.rows("explain " + update)).noneMatch(line -> line.contains("Seq Scan"));
+        var waiting = second.blockedOutcome(update);
+        first.execute("commit");
+        assertThat(waiting.join()).isEqualTo("UPDATE 3");
+        assertThat(second.rows("select id from jobs where not done")).containsExactly("1");
+    }
+
+    @Test
     void sharedLocksConflictOnlyWithExclusiveOnes() {
         first.execute("select from jobs where id = 2 for share");
         assertThat(second.outcome("select from jobs for share nowait")).isEqualTo("SELECT 4");

@@ -48,7 +48,7 @@ class CostBasedPlanTest {
                     100  | orders where id between 101 and 201
                     50   | users where city is null
                     100  | users where city in (1, 2)
-                    35   | users where joined < date '2020-01-01' + interval '1 month'
+                    31   | users where joined < date '2020-01-01' + interval '1 month'
                     2000 | orders o, users u where u.id = buyer
                     200  | orders o, users u, users v where u.id = buyer and v.id = buyer and v.city = 3
                     """)

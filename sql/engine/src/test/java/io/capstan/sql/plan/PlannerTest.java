@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.session.TestDatabase;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Which plans are chosen, and how many round trips they cost.
 class PlannerTest {
@@ -56,6 +60,59 @@ class PlannerTest {
                                 + " = $1)");
         assertThat(db.execute(query, 1L).lines()).containsExactly("15");
         assertThat(db.execute(query, 9L).lines()).containsExactly("0");
+    }
+
+    @Test
+    void theKeysOfAnOrAreFetchedTogether() {
+        db.execute("create table pairs (a int, b int, primary key (a, b))");
+        String pairs =
+                IntStream.range(0, 200)
+                        .mapToObj(i -> "(" + i + ", " + i + ")")
+                        .collect(Collectors.joining(", "));
+        assertThat(roundTrips("select * from pairs where (a, b) in (" + pairs + ")")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 0, 40001", "0, 500, 40001", "0, 0, COMMIT"})
+    void aSerializableOrConflictsWithExactlyItsAlternatives(int id, int buyer, String outcome) {
+        db.execute(
+                "begin isolation level serializable; select * from orders where id = 500 or buyer = 500");
+        db.connect().execute("insert into orders values (" + id + ", " + buyer + ", 0)");
+        assertThat(db.outcome("insert into users values (0); commit")).isEqualTo(outcome);
+    }
+
+    @Test
+    void aComputedColumnThatMayFailIsNotTestedEarly() {
+        assertThat(
+                        db.rows(
+                                "select * from (select 10 / age as n from users u join orders o on o.id = age) s where n > 10"))
+                .isEmpty();
+    }
+
+    @Test
+    void aConditionThatTellsEqualKeysApartStaysAboveAWindow() {
+        assertThat(
+                        db.rows(
+                                "select n from (select k, count(*) over (partition by k) as n from (values (1.0), (1.00)) v (k)) s where k::text = '1.0'"))
+                .containsExactly("2");
+    }
+
+    @Test
+    void aValueInAnAlternativeIsNotComputedBeforeItsGuard() {
+        assertThat(
+                        db.rows(
+                                """
+                                select (select id from users where kind = 'id' and id = ref::int or kind = 'mail' and email = ref)
+                                from (values ('id', '1'), ('mail', 'u2')) v (kind, ref)
+                                """))
+                .containsExactly("1", "2");
+    }
+
+    @Test
+    void aLongChainOfUnionsIsPlanned() {
+        assertThat(db.rows("select 0" + " union all select 1".repeat(280))).hasSize(281);
+        assertThat(db.rows("select 0" + " union all select 1 union select 2".repeat(140)))
+                .hasSize(3);
     }
 
     @Test

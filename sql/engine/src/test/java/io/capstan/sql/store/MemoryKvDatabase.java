@@ -14,9 +14,16 @@ import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.PartitionLayout;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.core.transaction.KeyRanges;
+import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.notification.Inbox;
@@ -58,12 +65,25 @@ public final class MemoryKvDatabase implements KvDatabase {
     final MemoryNotifications notifications = new MemoryNotifications();
     long roundTrips;
     public long uncheckedReads;
+    long rowsRead;
+    boolean scansInParts;
     public volatile CommitProtocol lastCommitProtocol = CommitProtocol.TWO_PHASE;
     int maxRows = KvTransaction.MAX_ROWS;
 
     /// The number of reads, locks and writing commits so far.
     public synchronized long roundTrips() {
         return roundTrips;
+    }
+
+    /// How many rows and index entries transactions have asked for by key, or got from scans.
+    public synchronized long rowsRead() {
+        return rowsRead;
+    }
+
+    /// From now on, a READ COMMITTED transaction without writes reads ordered keyspaces as it would
+    /// at shards: backwards too, and many ranges at once. It runs no programs.
+    public synchronized void scanInParts() {
+        scansInParts = true;
     }
 
     public synchronized void limitTransactionsTo(int rows) {
@@ -338,6 +358,43 @@ public final class MemoryKvDatabase implements KvDatabase {
             entries.add(new KvPage.Entry(row.getKey(), value));
         }
         return new KvPage(entries, null);
+    }
+
+    TransactionResult.PartRead part(String keyspace, RowsToRead.Part part, long at) {
+        List<Row> rows = new ArrayList<>();
+        KeyRange covered = KeyRanges.span(part.ranges());
+        for (KeyRange range : part.backward() ? part.ranges().reversed() : part.ranges()) {
+            var stored =
+                    range(
+                            content(keyspace).rows(),
+                            new KvScan(keyspace, range.from(), range.until(), 1, null),
+                            null);
+            for (var row : (part.backward() ? stored.reversed() : stored).entrySet()) {
+                Bytes value = asOf(row.getValue(), at).value();
+                if (rows.size() == Math.min(part.limit(), part.maxExamined()))
+                    return answer(
+                            part,
+                            rows,
+                            part.backward()
+                                    ? new KeyRange(rows.getLast().key(), covered.until())
+                                    : new KeyRange(covered.from(), row.getKey()));
+                if (value != null)
+                    rows.add(new Row(row.getKey(), value, HybridTime.ZERO, Bytes.EMPTY));
+            }
+        }
+        return answer(part, rows, covered);
+    }
+
+    private TransactionResult.PartRead answer(
+            RowsToRead.Part part, List<Row> rows, KeyRange covered) {
+        rowsRead += rows.size();
+        return new TransactionResult.PartRead(
+                new PageRead(part.keys(), covered, 0, rows.size()),
+                false,
+                rows,
+                Bytes.EMPTY,
+                List.of(),
+                List.of());
     }
 
     /// The rows from the start of the scan's page to `end`, or to the end of the scan.

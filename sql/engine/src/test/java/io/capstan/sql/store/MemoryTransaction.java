@@ -5,6 +5,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.store.MemoryKvDatabase.Address;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -114,6 +115,7 @@ final class MemoryTransaction implements KvTransaction {
             roundTrip(snapshot);
             List<@Nullable Bytes> values = new ArrayList<>();
             for (Bytes key : keys) values.add(value(new Address(keyspace, key), snapshot));
+            database.rowsRead += keys.size();
             return values;
         }
     }
@@ -148,6 +150,22 @@ final class MemoryTransaction implements KvTransaction {
     }
 
     @Override
+    public boolean scansAtShards(String keyspace) {
+        return database.scansInParts
+                && isolation == Isolation.READ_COMMITTED
+                && writesTo(keyspace).isEmpty();
+    }
+
+    @Override
+    public KvPendingPart startScan(String keyspace, RowsToRead.Part part) {
+        synchronized (database) {
+            roundTrip(snapshot);
+            var answer = Optional.of(database.part(keyspace, part, snapshot));
+            return () -> answer;
+        }
+    }
+
+    @Override
     public KvPage scanVerified(KvScan scan) {
         return page(scan, true);
     }
@@ -156,6 +174,7 @@ final class MemoryTransaction implements KvTransaction {
         synchronized (database) {
             roundTrip(snapshot);
             KvPage stored = database.page(scan, snapshot);
+            database.rowsRead += stored.entries().size();
             if (isolation != Isolation.READ_COMMITTED) scanned.add(new ScannedPage(scan, stored));
             if (verify) {
                 verified.add(new ScannedPage(scan, stored));

@@ -51,6 +51,7 @@ final class BindingState {
     final Planner planner;
     final ParameterTypes parameters;
     final Needs needs = new Needs();
+    final InlinedFunctions inlined = new InlinedFunctions(this);
     PolicyBinder policies;
     final Coercions coercions;
     final TypeUses typeUses;
@@ -124,6 +125,11 @@ final class BindingState {
             }
         }
         return value;
+    }
+
+    /// A condition of WHERE, ON or a policy, in the form that is best to plan.
+    Expression forPlanning(Expression condition) {
+        return planner.simplify(inlined.in(condition));
     }
 
     /// Notes conditions of WHERE or ON over `from` that were bound since `mark`.
@@ -355,6 +361,19 @@ final class BindingState {
         scopeOfVariables = root;
     }
 
+    /// Binds the body of another routine.
+    <T> T withVariables(Variables visible, Scope root, Supplier<T> binding) {
+        Variables outer = variables;
+        Scope outerRoot = scopeOfVariables;
+        useVariables(visible, root);
+        try {
+            return binding.get();
+        } finally {
+            variables = outer;
+            scopeOfVariables = outerRoot;
+        }
+    }
+
     /// The variables of the enclosing routine, unless `scope` is that of a view or another stored
     /// text.
     @SuppressWarnings("ReferenceEquality") // All roots of one namespace are equal.
@@ -438,6 +457,7 @@ final class BindingState {
     }
 
     BoundStatement finish() {
+        planner.estimates().assumptions().useValues(null);
         return new BoundStatement(
                 parameters.finish(),
                 List.copyOf(relations.values()),
@@ -447,6 +467,7 @@ final class BindingState {
                 slots.count(),
                 needs.all(),
                 needs.namedOids(),
+                inlined.oids(),
                 policies.keys(),
                 called,
                 typeUses.any(),

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class BoundStatement {
     private final List<Need> needs;
     private final List<Integer> namedOids;
+    private final List<Integer> inlinedOids;
     private final List<PolicyBinder.Key> policyKeys;
     private final List<SqlType> parameterTypes;
     private final List<Relation> relations;
@@ -38,6 +39,7 @@ public final class BoundStatement {
             int slotCount,
             List<Need> needs,
             List<Integer> namedOids,
+            List<Integer> inlinedOids,
             List<PolicyBinder.Key> policyKeys,
             CalledFunctions called,
             boolean namesUserTypes,
@@ -47,6 +49,7 @@ public final class BoundStatement {
         this.estimates = estimates;
         this.needs = needs;
         this.namedOids = namedOids;
+        this.inlinedOids = inlinedOids;
         this.policyKeys = policyKeys;
         this.parameterTypes = parameterTypes;
         this.relations = relations;
@@ -119,7 +122,13 @@ public final class BoundStatement {
     }
 
     public void requirePrivileges(StatementContext context) {
+        for (int oid : inlinedOids) ((PlanningContext) context).requireExecute(oid);
         for (Need each : needs) context.require(each);
+    }
+
+    /// A measure of the memory that its plan takes.
+    public int size() {
+        return slotCount + parameterTypes.size();
     }
 
     /// The objects other than relations that it names itself.

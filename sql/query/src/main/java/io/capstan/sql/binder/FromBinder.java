@@ -358,7 +358,7 @@ final class FromBinder {
                                         state, scopeOf(place.lateral()), Clause.FROM_FUNCTION),
                                 function,
                                 alias.name())
-                        .bind();
+                        .bind(this::derived);
         // A list of aliases relies on the positions of its columns.
         rows.names().columns().stream()
                 .limit(alias.columns().size())

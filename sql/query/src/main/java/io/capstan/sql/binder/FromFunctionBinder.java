@@ -17,13 +17,17 @@ import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.Query;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 
 /// Binds a function in FROM. A function that returns records gives one column for each field.
 record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, String alias) {
-    BoundFrom bind() {
+    /// `subquery` binds the body of a function that is inlined.
+    BoundFrom bind(BiFunction<Query, Scope, BoundFrom> subquery) {
         if (!function.rowsFrom().isEmpty()) return bindRowsFrom();
         BindingState state = binder.state();
         BindingState.Mark mark = state.mark();
@@ -51,6 +55,10 @@ record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, S
             results = List.of(result.with(value));
         }
         List<NamedValue> columns = columns(results, scalarName);
+        if (sets.size() == 1 && !function.withOrdinality()) {
+            Optional<BoundFrom> inlined = state.inlined.table(sets.getFirst(), columns, subquery);
+            if (inlined.isPresent()) return inlined.get();
+        }
         if (function.withOrdinality()) {
             columns.add(new NamedValue(ordinality.name(), ordinality, SqlException.NO_POSITION));
         }

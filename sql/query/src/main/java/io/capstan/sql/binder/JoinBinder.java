@@ -38,7 +38,7 @@ record JoinBinder(BindingState state, FromBinder from, FromItem.Join join) {
         BindingState.Mark beforeOn = state.mark();
         Expression on =
                 new ExpressionBinder(state, from.scopeOf(both), Clause.JOIN).condition(join.on());
-        Source.Join joined = source(left.source(), right.source(), on);
+        Source.Join joined = source(left.source(), right.source(), state.forPlanning(on));
         state.noteConditions(joined.conditions(), joined, beforeOn);
         return new BoundFrom(joined, both);
     }

@@ -68,7 +68,9 @@ public final class PolicyBinder {
         List<Conjunct> conditions = new ArrayList<>();
         for (SqlPrivilege command : commands)
             for (RowPolicies.Rule rule : policies.rules(command, false))
-                conditions.addAll(Conjunct.split(bind(rule, source.table(), source.columns())));
+                conditions.addAll(
+                        Conjunct.split(
+                                state.forPlanning(bind(rule, source.table(), source.columns()))));
         return source.behind(conditions);
     }
 

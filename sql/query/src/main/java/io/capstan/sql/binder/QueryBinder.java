@@ -23,7 +23,7 @@ record QueryBinder(BindingState state, Scope scope) {
 
     private BoundQuery bind(Query query, boolean keepsUnknowns) {
         Scope names = SystemTime.of(query).map(time -> asOf(time, query)).orElse(scope);
-        Scope inner = WithBinder.bind(state, names, query.with());
+        Scope inner = WithBinder.bind(state, names, query.with(), query);
         int levels = query.body() instanceof Query.SetOperation ? 1 : SELECT_DEPTH;
         state.descend(levels);
         var select = new SelectBinder(state, inner, query, keepsUnknowns);

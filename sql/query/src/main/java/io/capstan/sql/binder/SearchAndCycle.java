@@ -65,7 +65,7 @@ final class SearchAndCycle {
                                         "with a SEARCH or CYCLE clause, the recursive reference to WITH query \"%s\" must be at the top level of its right-hand SELECT",
                                         table.name()));
         List<NamedValue> first =
-                new QueryBinder(state, WithBinder.bind(state, scope, query.with()))
+                new QueryBinder(state, WithBinder.bind(state, scope, query.with(), null))
                         .bind(union.left())
                         .columns();
         List<String> columns =

@@ -77,7 +77,9 @@ final class SelectBinder {
 
     private BoundQuery bindClauses(ExpressionBinder binder, BoundFrom from, TargetList targets) {
         BindingState.Mark beforeWhere = state.mark();
-        List<Conjunct> where = Conjunct.split(binder.in(Clause.WHERE).condition(select.where()));
+        List<Conjunct> where =
+                Conjunct.split(
+                        state.forPlanning(binder.in(Clause.WHERE).condition(select.where())));
         state.noteConditions(where, from.source(), beforeWhere);
         Expression having = binder.in(Clause.HAVING).condition(select.having());
         List<Integer> setKeys = groupingSets == null ? null : groupingSets.addKeysTo(targets);

@@ -3,21 +3,28 @@ package io.capstan.sql.binder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Append;
+import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Distinct;
 import io.capstan.sql.execution.HashSetOperation;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.RecursiveUnion;
 import io.capstan.sql.execution.Subplan;
+import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.plan.CandidatePlan;
+import io.capstan.sql.plan.Source;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /// Binds UNION, INTERSECT or EXCEPT. The result has the names of the left query and the common
 /// types of both.
 final class SetOperationBinder {
+    /// A UNION with more levels on its left is planned by itself, which needs less stack.
+    private static final int MAX_UNION_DEPTH = 4;
+
     private final BindingState state;
     private final Query.SetOperation operation;
     private final BindingState.Mark mark;
@@ -40,7 +47,53 @@ final class SetOperationBinder {
         } else if (operation.operator() == Query.SetOperator.EXCEPT) {
             WithBinder.refuseRecursion(state, beforeRight, "within EXCEPT");
         }
-        return combine(match(left, right));
+        int depth = left.query().from() instanceof Source.Union inner ? inner.depth() : 0;
+        return operation.operator() == Query.SetOperator.UNION && depth < MAX_UNION_DEPTH
+                ? union(left, right, depth)
+                : combine(match(left, right));
+    }
+
+    /// A chain of unions with the same types becomes one.
+    private BoundFrom union(BoundQuery left, BoundQuery right, int leftDepth) {
+        List<NamedValue> columns = columns(left, right);
+        BitSet dependencies = state.dependencies(mark);
+        List<Source.Derived> branches = new ArrayList<>();
+        int depth = leftDepth;
+        if (left.query().from() instanceof Source.Union inner
+                && (inner.all() || !operation.all())
+                && left.query().order().isEmpty()
+                && left.query().limit() == null
+                && Operand.types(NamedValue.operands(columns))
+                        .equals(Operand.types(NamedValue.operands(left.columns())))) {
+            branches.addAll(inner.branches());
+            columns = left.columns();
+        } else {
+            branches.add(branch(left, columns, dependencies));
+            depth++;
+        }
+        branches.add(branch(right, columns, dependencies));
+        return new BoundFrom(
+                new Source.Union(
+                        branches,
+                        operation.all(),
+                        NamedValue.values(columns),
+                        depth,
+                        NamedValue.slots(columns).toSet(),
+                        dependencies),
+                new VisibleNames(List.of(), columns));
+    }
+
+    private Source.Derived branch(BoundQuery side, List<NamedValue> columns, BitSet dependencies) {
+        SlotList slots = NamedValue.slots(columns);
+        List<Compute.Output> outputs = new ArrayList<>();
+        for (Expression value :
+                ValuesBinder.convert(state.coercions, NamedValue.operands(side.columns()), columns))
+            outputs.add(new Compute.Output(value, slots.get(outputs.size())));
+        return Source.Derived.over(
+                new Source.Derived(
+                        side.query(), NamedValue.slots(side.columns()).toSet(), dependencies),
+                outputs,
+                side.query().isVolatile());
     }
 
     BoundQuery bindSide(Query side, Scope scope) {
@@ -48,7 +101,7 @@ final class SetOperationBinder {
         return new QueryBinder(state, scope).bindKeepingUnknowns(side);
     }
 
-    Inputs match(BoundQuery left, BoundQuery right) {
+    private List<NamedValue> columns(BoundQuery left, BoundQuery right) {
         if (left.columns().size() != right.columns().size()) {
             int position =
                     right.columns().isEmpty()
@@ -65,6 +118,11 @@ final class SetOperationBinder {
         for (int i = 0; i < left.columns().size(); i++) {
             columns.add(column(left.columns().get(i), right.columns().get(i)));
         }
+        return columns;
+    }
+
+    Inputs match(BoundQuery left, BoundQuery right) {
+        List<NamedValue> columns = columns(left, right);
         CandidatePlan leftPlan = state.planner.plan(left.query());
         CandidatePlan rightPlan = state.planner.plan(right.query());
         return new Inputs(

@@ -24,6 +24,7 @@ import io.capstan.sql.syntax.With;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Binds and plans the parts of one statement. They share its parameters and slots, so call
@@ -70,7 +71,7 @@ public final class StatementBinder {
 
     /// A binder for the same statement, in which the names of `clause` are visible.
     public StatementBinder with(@Nullable With clause) {
-        return new StatementBinder(state, WithBinder.bind(state, scope, clause));
+        return new StatementBinder(state, WithBinder.bind(state, scope, clause, null));
     }
 
     public QueryPlan query(Query query) {
@@ -86,6 +87,18 @@ public final class StatementBinder {
     /// Makes the variables of a routine visible. Call it first.
     public StatementBinder withVariables(@Nullable Variables variables) {
         if (variables != null) state.useVariables(variables, scope);
+        return this;
+    }
+
+    /// For a statement that will run. Call it first.
+    ///
+    /// @param values those of the parameters, if the plan need only serve similar ones
+    /// @param bodies by oid, the routines that may be inlined
+    public StatementBinder forRunning(
+            @Nullable Object @Nullable [] values,
+            IntFunction<Optional<InlinedFunctions.Body>> bodies) {
+        state.planner.estimates().assumptions().useValues(values);
+        state.inlined.use(bodies);
         return this;
     }
 

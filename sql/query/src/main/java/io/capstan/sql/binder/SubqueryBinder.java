@@ -2,7 +2,9 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.execution.CommonTableScan;
 import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.Subplan;
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Constant;
@@ -13,9 +15,11 @@ import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.plan.CandidatePlan;
 import io.capstan.sql.plan.LogicalQuery;
+import io.capstan.sql.plan.Source;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Query;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /// Binds and plans one query inside an expression. If it is uncorrelated, it runs at most once per
@@ -115,7 +119,7 @@ final class SubqueryBinder {
     }
 
     Expression quantified(Expr.SubqueryComparison comparison) {
-        Planned planned = plan(comparison.query());
+        Planned planned = runOnce(plan(comparison.query()));
         Comparand left = Comparand.bind(binder, comparison.left());
         Expression result = quantified(comparison, left, planned);
         boolean isMembership = comparison.operator().equals(comparison.all() ? "<>" : "=");
@@ -130,6 +134,36 @@ final class SubqueryBinder {
                                 left.fields(),
                                 planned.columnsFor(left));
         return joinable(result, planned, equal, comparison.all());
+    }
+
+    /// A query that locks or limits its rows may give others when it runs again. With a copy of its
+    /// rows, `(a, b) IN (query)` can become a join all the same. A single column becomes an array.
+    private Planned runOnce(Planned planned) {
+        if (planned.columns().size() < 2
+                || !planned.outerReferences().isEmpty()
+                || (!planned.isVolatile() && planned.query().limit() == null)) return planned;
+        List<NamedValue> columns =
+                planned.columns().stream()
+                        .map(column ->
+                                column.with(
+                                        state.use(
+                                                state.newColumn(
+                                                        "subquery", column.name(), column.type()))))
+                        .toList();
+        var copy =
+                new CommonTableScan(
+                        "subquery",
+                        new Subplan(planned.root(), NamedValue.values(planned.columns())),
+                        state.slots.newCache(new BitSet()),
+                        NamedValue.slots(columns));
+        Source rows = BoundFrom.unnamed(copy, planned.rows(), columns, new BitSet()).source();
+        return new Planned(
+                copy,
+                planned.rows(),
+                columns,
+                List.of(),
+                false,
+                Source.Derived.over(rows, List.of(), false).query());
     }
 
     /// A user's `<>` need not be the opposite of any `=`.

@@ -60,7 +60,7 @@ record TargetBinder(BindingState state, Scope scope, TargetRelation target, Stri
                 Conjunct.split(
                         CurrentOf.cursorName(where)
                                 .map(name -> currentOf(binder, name, table))
-                                .orElseGet(() -> binder.condition(where))));
+                                .orElseGet(() -> state.forPlanning(binder.condition(where)))));
         state.ascend(1);
         // SET and RETURNING are bound later, and may read any column.
         var row = (BitSet) all.source().slots().clone();

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Binds one WITH clause. A small query that only filters and joins is inlined. Any other is
-/// planned on its own and runs at most once.
+/// Binds one WITH clause. A small query is inlined if it only filters and joins, or if it is read
+/// once. Any other is planned on its own and runs at most once.
 final class WithBinder {
     /// Without this limit, queries that use each other twice would grow exponentially.
     private static final int MAX_INLINED_TABLES = 8;
@@ -36,19 +36,21 @@ final class WithBinder {
     private final BindingState state;
     private final Scope outer;
     private final With with;
+    private final @Nullable Query owner;
     private final boolean topLevel;
     private final List<CommonTable> bound = new ArrayList<>();
 
-    private WithBinder(BindingState state, Scope outer, With with) {
+    private WithBinder(BindingState state, Scope outer, With with, @Nullable Query owner) {
+        this.owner = owner;
         this.state = state;
         this.outer = outer;
         this.with = with;
         this.topLevel = state.isAtTopLevel();
     }
 
-    /// The scope in which the names of the clause are visible.
-    static Scope bind(BindingState state, Scope outer, @Nullable With with) {
-        return with == null ? outer : new WithBinder(state, outer, with).bindAll();
+    /// The scope in which the names of the clause are visible. `owner`: its query, if it has one.
+    static Scope bind(BindingState state, Scope outer, @Nullable With with, @Nullable Query owner) {
+        return with == null ? outer : new WithBinder(state, outer, with, owner).bindAll();
     }
 
     /// Refuses a recursive reference in what was bound since `mark`.
@@ -157,10 +159,17 @@ final class WithBinder {
     }
 
     private boolean canInline(With.CommonTable table, LogicalQuery query, BindingState.Mark mark) {
-        return !with.recursive()
-                && !Objects.equals(table.materialized(), true)
-                && query.onlyFiltersAndJoins()
+        return !Objects.equals(table.materialized(), true)
+                && (query.onlyFiltersAndJoins()
+                        || (query.gainsFromConditions() && needsNoCopy(table)))
                 && state.tablesSince(mark) <= MAX_INLINED_TABLES;
+    }
+
+    private boolean needsNoCopy(With.CommonTable table) {
+        return Objects.equals(table.materialized(), false)
+                || (owner != null
+                        && !with.recursive()
+                        && TableReads.isReadOnce(table.name(), owner));
     }
 
     /// Binds a UNION under RECURSIVE. It is recursive if its right side turns out to use its name.
@@ -170,7 +179,7 @@ final class WithBinder {
                         table.name(),
                         SqlState.INVALID_RECURSION,
                         misplaced(table.name(), "within its non-recursive term"));
-        Scope scope = bind(state, scopeWith(tooEarly), query.with());
+        Scope scope = bind(state, scopeWith(tooEarly), query.with(), null);
         var select = new SelectBinder(state, scope, query, false);
         var sides = new SetOperationBinder(state, union);
         BoundQuery initial = sides.bindSide(union.left(), scope);

@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the partitions or children of a table. All write the same slots.
+/// Reads the partitions or children of a table, or the parts of a union. All write the same slots.
 ///
 /// @param inputs by the number of their partition
 /// @param choice leaves out further partitions once parameters and outer rows are known
@@ -27,6 +28,17 @@ public record AppendTables(
     /// The next row of an input, followed by its sort keys.
     @SuppressWarnings("ArrayRecordComponent") // heads are only ordered
     private record Head(Cursor cursor, int input, @Nullable Object[] row) {}
+
+    /// One that always reads all inputs.
+    public static AppendTables of(List<Operator> inputs, List<Ordering> order, SlotList slots) {
+        SortedMap<Integer, Operator> numbered = new TreeMap<>();
+        inputs.forEach(input -> numbered.put(numbered.size(), input));
+        return new AppendTables(
+                numbered,
+                new PartitionChoice(List.of(), null, null, inputs.size(), (_, _) -> {}),
+                order,
+                slots);
+    }
 
     @Override
     public Cursor newCursor(Execution execution, int demand) {
@@ -75,6 +87,8 @@ public record AppendTables(
 
             @Override
             public boolean next() {
+                // An input expects to find its last row in the slots.
+                if (last != null) slots.load(execution, last.row());
                 if (last != null && last.cursor().next())
                     heads.add(new Head(last.cursor(), last.input(), slots.save(execution, keys)));
                 last = heads.poll();

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Scans one range of an ordered index for each combination of the `prefix` values. The rows come
 /// in the order of the index.
 ///
+/// @param skipsNulls whether the conditions rule out null in the column after the prefix
 /// @param conditions what the ranges stand for; each row is checked against them
 public record IndexScan(
         TableColumns table,
@@ -26,6 +27,7 @@ public record IndexScan(
         List<KeyValues> prefix,
         @Nullable Bound lower,
         @Nullable Bound upper,
+        boolean skipsNulls,
         List<Expression> conditions)
         implements Operator, Pushdown.TableSource {
     /// One end of the range of the column after the prefix.
@@ -61,8 +63,20 @@ public record IndexScan(
         return Pushdown.scan(table, index, ranges, conditions, execution);
     }
 
-    private static IndexRange range(@Nullable Object[] prefix, IndexRange bounds) {
-        return new IndexRange(Arrays.asList(prefix), bounds.lower(), bounds.upper());
+    /// Adds its ranges. False if that would make more than `maxRanges`.
+    boolean addRangesTo(List<IndexRange> ranges, int maxRanges, Execution execution) {
+        IndexRange bounds = bounds(execution);
+        if (bounds == null) return true;
+        var prefixes = new KeyCombinations(index, prefix, execution);
+        for (var values = prefixes.next(); values != null; values = prefixes.next()) {
+            if (ranges.size() == maxRanges) return false;
+            ranges.add(range(values, bounds));
+        }
+        return true;
+    }
+
+    private IndexRange range(@Nullable Object[] prefix, IndexRange bounds) {
+        return new IndexRange(Arrays.asList(prefix), bounds.lower(), bounds.upper(), skipsNulls);
     }
 
     /// The range without a prefix; null if no value lies within it.
@@ -101,6 +115,10 @@ public record IndexScan(
 
     @Override
     public ExplainDescription describe() {
+        return describe(conditions);
+    }
+
+    ExplainDescription describe(List<Expression> shown) {
         return ExplainDescription.of(
                         (table.table().covers(index, table.used())
                                         ? "Index Only Scan"
@@ -110,6 +128,6 @@ public record IndexScan(
                                 + " on "
                                 + table.label())
                 .reading(List.of(table))
-                .withConditions("Index Cond", conditions);
+                .withConditions("Index Cond", shown);
     }
 }

@@ -4,6 +4,7 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Replay;
 import io.capstan.sql.relation.Index;
+import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.TableReader;
 import java.util.ArrayList;
@@ -37,7 +38,14 @@ public record KeyLookup(
 
     @Override
     public Cursor newCursor(Execution execution, int demand) {
-        return hasOneKey() ? new OneKey(this, execution) : new ManyKeys(this, execution);
+        return hasOneKey()
+                ? new OneKey(this, execution)
+                : fetchAll(new KeyCombinations(index, key, execution), execution);
+    }
+
+    /// The rows of these keys, instead of those of its own.
+    Cursor fetchAll(RowCursor keys, Execution execution) {
+        return new ManyKeys(this, keys, execution);
     }
 
     /// The only key, or null if it contains a null and so matches nothing.
@@ -76,6 +84,10 @@ public record KeyLookup(
 
     @Override
     public ExplainDescription describe() {
+        return describe(conditions);
+    }
+
+    ExplainDescription describe(List<Expression> shown) {
         return ExplainDescription.of(
                         (lock == null ? "" : "Locking ")
                                 + "Key Lookup using "
@@ -83,7 +95,7 @@ public record KeyLookup(
                                 + " on "
                                 + table.label())
                 .reading(List.of(table))
-                .withConditions("Index Cond", conditions);
+                .withConditions("Index Cond", shown);
     }
 
     private static final class OneKey implements Cursor {
@@ -109,14 +121,14 @@ public record KeyLookup(
     private static final class ManyKeys implements Cursor {
         private final KeyLookup lookup;
         private final Execution execution;
-        private final KeyCombinations keys;
+        private final RowCursor keys;
         private List<@Nullable Object @Nullable []> rows = new ArrayList<>();
         private int position;
 
-        ManyKeys(KeyLookup lookup, Execution execution) {
+        ManyKeys(KeyLookup lookup, RowCursor keys, Execution execution) {
             this.lookup = lookup;
             this.execution = execution;
-            this.keys = new KeyCombinations(lookup.index(), lookup.key(), execution);
+            this.keys = keys;
         }
 
         @Override

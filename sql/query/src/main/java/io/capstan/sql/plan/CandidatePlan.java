@@ -1,9 +1,12 @@
 package io.capstan.sql.plan;
 
+import io.capstan.sql.execution.AppendTables;
 import io.capstan.sql.execution.BatchedScan;
 import io.capstan.sql.execution.Filter;
 import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -22,6 +25,30 @@ public record CandidatePlan(
         List<CandidatePlan> inputs) {
     static CandidatePlan of(Operator operator, Estimate estimate, CandidatePlan... inputs) {
         return new CandidatePlan(operator, estimate, false, List.of(), List.of(inputs));
+    }
+
+    /// The rows of all inputs. If each has the `order`, so has the result.
+    static CandidatePlan append(List<CandidatePlan> inputs, List<Ordering> order, SlotList row) {
+        List<Estimate> parts = inputs.stream().map(CandidatePlan::estimate).toList();
+        double setup = parts.stream().mapToDouble(Estimate::setup).sum();
+        var all =
+                new Estimate(
+                        parts.stream().mapToDouble(Estimate::rows).sum(),
+                        parts.getFirst().width(),
+                        setup
+                                + parts.stream()
+                                        .limit(order.isEmpty() ? 1 : parts.size())
+                                        .mapToDouble(part -> part.repeated(0))
+                                        .sum(),
+                        parts.stream().mapToDouble(Estimate::total).sum(),
+                        setup,
+                        false);
+        return new CandidatePlan(
+                AppendTables.of(inputs.stream().map(CandidatePlan::operator).toList(), order, row),
+                all,
+                !order.isEmpty(),
+                List.of(),
+                inputs);
     }
 
     public double rows() {

@@ -4,20 +4,23 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.DateTimeLiteral;
+import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.Implication;
 import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.expression.Substitution;
 import io.capstan.sql.function.Volatility;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// An index on expressions, or with a predicate. Its expressions are bound apart from any query, so
 /// only their texts and types mean something.
@@ -36,36 +39,119 @@ public record ComputedIndex(Index index, List<Expression> keys, Expression predi
         List<ComputedIndex> computedIndexes();
     }
 
-    List<KeyPart> keyParts(Source.Stored source) {
+    List<KeyPart> keyParts(Source.Stored source, Assumptions assumptions) {
         List<KeyPart> parts = new ArrayList<>();
         for (Index.Part part : index.parts()) {
             Expression key = keys.get(parts.size());
             parts.add(
                     part.isExpression()
                             ? new KeyPart.OfExpression(
-                                    Expressions.comparableText(key), key.type(), source)
+                                    Expressions.comparableText(key),
+                                    key.type(),
+                                    source,
+                                    assumptions)
                             : new KeyPart.OfColumn(source.columns().get(part.column())));
         }
         return parts;
     }
 
     /// The conditions on the predicate's columns, if they prove that the index has all wanted rows.
-    Optional<List<Conjunct>> proof(Source.Stored source, List<Conjunct> conditions) {
+    Optional<List<Conjunct>> proof(
+            Source.Stored source, List<Conjunct> conditions, Assumptions assumptions) {
         if (Constant.TRUE.equals(predicate)) return Optional.of(List.of());
-        List<String> columns = names(predicate);
-        List<Conjunct> related =
-                conditions.stream()
-                        .filter(condition -> canCompare(condition.expression(), source))
-                        .filter(condition ->
-                                !Collections.disjoint(names(condition.expression()), columns))
-                        .toList();
-        var given = new LogicalExpression.And(Conjunct.expressions(related));
+        List<String> names = names(predicate);
+        List<SlotValue> columns =
+                source.columns().stream().filter(column -> names.contains(column.name())).toList();
+        List<Conjunct> related = new ArrayList<>();
+        List<Expression> facts = new ArrayList<>();
+        for (Conjunct condition : conditions) {
+            if (columns.stream().noneMatch(column -> condition.slots().get(column.slot())))
+                continue;
+            Expression fact = withOwnNames(condition.expression(), source);
+            if (canCompare(fact, source)) {
+                related.add(condition);
+                facts.add(fact);
+                continue;
+            }
+            for (SlotValue column : columns)
+                if (!column.type().is(SqlType.RECORD)
+                        && condition.rejectsNulls(Expressions.slots(column)))
+                    facts.add(new LogicalExpression.Is(column, null, true));
+        }
+        var given = new LogicalExpression.And(facts);
+        boolean holds =
+                followsFrom(given)
+                        || (Assumptions.hasParameter(given)
+                                && assumptions.proves(
+                                        predicate,
+                                        given,
+                                        execution -> followsFrom(withValues(given, execution))));
+        return holds ? Optional.of(related) : Optional.empty();
+    }
+
+    private boolean followsFrom(Expression given) {
         try {
-            return Optional.of(related).filter(_ -> Implication.holds(given, predicate));
+            return Implication.holds(given, predicate);
         } catch (SqlException _) {
             // A cast of a constant fails. If that matters, it does so again when the query runs.
-            return Optional.empty();
+            return false;
         }
+    }
+
+    /// With constants for what the parameters decide.
+    static Expression withValues(Expression expression, Execution execution) {
+        return Substitution.apply(
+                expression,
+                node ->
+                        Assumptions.isFixed(node)
+                                        && Assumptions.hasParameter(node)
+                                        && !node.type().isUnknown()
+                                ? new Constant(node.evaluate(execution), node.type())
+                                : null);
+    }
+
+    /// Undoes the aliases that views and subqueries have given to the table's columns.
+    static Expression withOwnNames(Expression expression, Source.Stored source) {
+        return Substitution.apply(
+                expression,
+                node ->
+                        node instanceof SlotValue value && source.slots().get(value.slot())
+                                ? source.columns()
+                                        .get(value.slot() - source.columns().getFirst().slot())
+                                : null);
+    }
+
+    /// Whether the definition of an index of the table contains the expression.
+    static boolean occursInAny(Expression expression, Source.Stored source) {
+        Expression own = withOwnNames(expression, source);
+        return canCompare(own, source)
+                && allOf(source.table())
+                        .flatMap(index ->
+                                Stream.concat(index.keys.stream(), Stream.of(index.predicate)))
+                        .anyMatch(part ->
+                                Expressions.anyMatch(
+                                        part,
+                                        node ->
+                                                node.getClass() == own.getClass()
+                                                        && Expressions.comparableText(node)
+                                                                .equals(
+                                                                        Expressions.comparableText(
+                                                                                own))));
+    }
+
+    /// The first partition stands for all.
+    private static Stream<ComputedIndex> allOf(BaseTable table) {
+        if (table.hasDescendants() && table instanceof Hierarchy.Owner root) {
+            Hierarchy node = root.hierarchy();
+            while (node instanceof Hierarchy.Branch branch && branch.size() > 0)
+                node = branch.child().apply(0);
+            return node instanceof Hierarchy.Member member ? allOf(member.plain()) : Stream.empty();
+        }
+        return Stream.concat(
+                table instanceof Owner owner ? owner.computedIndexes().stream() : Stream.empty(),
+                table instanceof InvertedIndex.Owner owner
+                        ? owner.invertedIndexes().stream().map(InvertedIndex::definition)
+                        : Stream.empty());
     }
 
     private static List<String> names(Expression expression) {

@@ -39,23 +39,22 @@ final class ConditionOrder {
     }
 
     private static boolean mayFail(Expression condition) {
-        return Expressions.anyMatch(
-                condition,
-                node ->
-                        switch (node) {
-                            case Call call ->
-                                    (!SAFE_FUNCTIONS.contains(call.function().name())
-                                                    && readsRow(call))
-                                            || (call.function().name().contains("~")
-                                                    && readsRow(call.operands().getLast()));
-                            case ArrayComparison any ->
-                                    !SAFE_FUNCTIONS.contains(any.operator().name());
-                            case Conversion cast ->
-                                    !cast.cast().keepsValue()
-                                            && cast.context() != CastContext.IMPLICIT
-                                            && readsRow(cast);
-                            default -> false;
-                        });
+        return Expressions.anyMatch(condition, ConditionOrder::mayItselfFail);
+    }
+
+    static boolean mayItselfFail(Expression node) {
+        return switch (node) {
+            case Call call ->
+                    (!SAFE_FUNCTIONS.contains(call.function().name()) && readsRow(call))
+                            || (call.function().name().contains("~")
+                                    && readsRow(call.operands().getLast()));
+            case ArrayComparison any -> !SAFE_FUNCTIONS.contains(any.operator().name());
+            case Conversion cast ->
+                    !cast.cast().keepsValue()
+                            && cast.context() != CastContext.IMPLICIT
+                            && readsRow(cast);
+            default -> false;
+        };
     }
 
     private static int cost(Expression node) {

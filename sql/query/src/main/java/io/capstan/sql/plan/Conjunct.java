@@ -89,7 +89,15 @@ public final class Conjunct {
 
     /// Whether the condition certainly fails when all of `nullSlots` are null.
     boolean rejectsNulls(BitSet nullSlots) {
+        return rejectsNulls(expression, nullSlots);
+    }
+
+    private static boolean rejectsNulls(Expression expression, BitSet nullSlots) {
         return switch (expression) {
+            case LogicalExpression.And and ->
+                    and.operands().stream().anyMatch(part -> rejectsNulls(part, nullSlots));
+            case LogicalExpression.Or or ->
+                    or.operands().stream().allMatch(part -> rejectsNulls(part, nullSlots));
             case LogicalExpression.Is test ->
                     test.expected() == null
                             && test.negated()

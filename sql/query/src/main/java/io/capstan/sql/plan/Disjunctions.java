@@ -1,5 +1,6 @@
 package io.capstan.sql.plan;
 
+import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.LogicalExpression;
@@ -8,6 +9,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Finds the parts of an OR that a join or a single table can use.
 final class Disjunctions {
@@ -58,7 +60,49 @@ final class Disjunctions {
         return Optional.of(LogicalExpression.or(alternatives));
     }
 
-    private static List<Expression> parts(Expression alternative) {
+    /// Lists of conditions, of which one holds for each row that meets the OR and all of `known`.
+    /// Of the ORs within an alternative, the first is taken apart too.
+    static List<List<Conjunct>> alternatives(Expression or, List<Conjunct> known, Planner planner) {
+        List<List<Conjunct>> all = new ArrayList<>();
+        Optional<Conjunct> tie = tie(or.operands().getFirst(), known, planner);
+        for (Expression operand : or.operands()) {
+            List<Conjunct> parts = new ArrayList<>(Conjunct.split(operand));
+            if (!all.isEmpty()) tie.ifPresent(parts::add);
+            Conjunct nested = parts.stream().filter(Disjunctions::isOr).findFirst().orElse(null);
+            if (nested == null || parts.size() > MAX_PARTS) {
+                all.add(parts);
+                continue;
+            }
+            parts.remove(nested);
+            for (List<Conjunct> inner : alternatives(nested.expression(), parts, planner))
+                all.add(Stream.concat(parts.stream(), inner.stream()).toList());
+        }
+        return all;
+    }
+
+    static boolean isOr(Conjunct condition) {
+        return condition.expression() instanceof LogicalExpression.Or or
+                && !or.operands().isEmpty()
+                && !condition.isVolatile();
+    }
+
+    /// In `a >= x AND (a > x OR b > y)`, the second alternative adds only rows with `a = x`.
+    private static Optional<Conjunct> tie(Expression first, List<Conjunct> known, Planner planner) {
+        if (!(first instanceof Call strict) || !(strict.isInfix("<") || strict.isInfix(">")))
+            return Optional.empty();
+        List<Expression> sides = strict.operands();
+        boolean isBounded =
+                known.stream()
+                        .anyMatch(other ->
+                                other.expression() instanceof Call loose
+                                        && loose.isInfix(strict.function().name() + "=")
+                                        && Expressions.same(loose.operands(), sides));
+        return isBounded
+                ? planner.comparison(sides.getFirst(), "=", sides.getLast()).map(Conjunct::new)
+                : Optional.empty();
+    }
+
+    static List<Expression> parts(Expression alternative) {
         return alternative instanceof LogicalExpression.And
                 ? alternative.operands().stream().flatMap(part -> parts(part).stream()).toList()
                 : List.of(alternative);

@@ -1,6 +1,7 @@
 package io.capstan.sql.plan;
 
 import io.capstan.sql.relation.ColumnStatistics;
+import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.Values;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -21,6 +22,17 @@ record Distribution(ColumnStatistics column, double distinct) {
                 return common.frequency();
         }
         return column.otherFraction() / Math.max(1, distinct - column.commonValues().size());
+    }
+
+    double equalToAny(ArrayValue values) {
+        double share = 0;
+        for (Object value : values.elements()) if (value != null) share += equalTo(value);
+        return Math.min(1, share);
+    }
+
+    /// Whether no value is known to be more frequent than another.
+    boolean isEven() {
+        return column.commonValues().isEmpty();
     }
 
     /// The share that satisfies all `bounds`, whose values are `limits`.

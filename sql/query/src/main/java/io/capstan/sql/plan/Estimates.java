@@ -22,7 +22,16 @@ public final class Estimates {
 
     private final List<Consulted> consulted = new ArrayList<>();
     private final List<CandidatePlan> queries = new ArrayList<>();
+    private final Assumptions assumptions;
     private boolean hasExpired;
+
+    Estimates(Assumptions assumptions) {
+        this.assumptions = assumptions;
+    }
+
+    public Assumptions assumptions() {
+        return assumptions;
+    }
 
     public boolean hasExpired() {
         return hasExpired;

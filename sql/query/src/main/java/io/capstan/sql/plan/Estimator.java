@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Knows which column each slot of a statement holds, and so what the statistics say about it.
@@ -47,6 +48,16 @@ final class Estimator {
 
     void add(Source.Stored table) {
         tables.add(table);
+    }
+
+    /// Plans with the statistics of a partition, which has the slots of the table above it.
+    CandidatePlan within(Source.Stored partition, Supplier<CandidatePlan> planning) {
+        tables.addFirst(partition);
+        try {
+            return planning.get();
+        } finally {
+            tables.removeFirst();
+        }
     }
 
     TableStatistics statistics(BaseTable table) {
@@ -131,7 +142,7 @@ final class Estimator {
         return statistics == null ? DEFAULT_VARIABLE_BYTES : statistics.averageBytes();
     }
 
-    private Source.@Nullable Stored tableOf(int slot) {
+    Source.@Nullable Stored tableOf(int slot) {
         for (Source.Stored table : tables) {
             if (table.slots().get(slot)) return table;
         }

@@ -92,7 +92,7 @@ record FromPlanner(Planner planner, Goal goal) {
 
     private CandidatePlan joined(JoinList list, Goal wanted) {
         if (list.members().size() > 1) {
-            List<Conjunct> implied = ImpliedConditions.of(list, planner.functions());
+            List<Conjunct> implied = ImpliedConditions.of(list, planner);
             planner.slots().noteConditions(implied, List.of());
             List<Conjunct> all =
                     Stream.concat(list.conditions().stream(), implied.stream()).toList();

@@ -8,6 +8,7 @@ import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.execution.PartitionChoice;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Composite;
+import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.DateTimeLiteral;
@@ -34,8 +35,9 @@ record HierarchyPlanner(
     List<CandidatePlan> candidates(Hierarchy root) {
         CandidatePlan best = plan(root);
         if (goal.order().isEmpty() || !best.sorted()) return List.of(best);
-        return List.of(
-                best, new HierarchyPlanner(planner, source, conditions, goal.allRows()).plan(root));
+        CandidatePlan inAnyOrder =
+                new HierarchyPlanner(planner, source, conditions, goal.allRows()).plan(root);
+        return List.of(best, inAnyOrder.withOrder(false, inAnyOrder.order()));
     }
 
     private CandidatePlan plan(Hierarchy node) {
@@ -56,7 +58,8 @@ record HierarchyPlanner(
                         source.alias(),
                         source.columns(),
                         source.slots());
-        return planner.planSource(own, conditions, goal.with(Goal.Passes.ONE));
+        return planner.estimator()
+                .within(own, () -> planner.planSource(own, conditions, goal.with(Goal.Passes.ONE)));
     }
 
     private CandidatePlan planBranch(Hierarchy.Branch branch) {
@@ -126,7 +129,9 @@ record HierarchyPlanner(
     private PartitionChoice choice(Hierarchy.Branch branch, Predicate<Expression> usable) {
         List<KeyValues> prefix = new ArrayList<>();
         for (Expression key : branch.keys()) {
-            var restrictions = new Restrictions(keyPart(key), source.slots(), conditions);
+            var restrictions =
+                    new Restrictions(
+                            keyPart(key), source.slots(), conditions, planner.assumptions());
             KeyValues values =
                     restrictions.equality() == null ? null : restrictions.equality().values();
             boolean isUsable =
@@ -149,15 +154,16 @@ record HierarchyPlanner(
     }
 
     private static IndexScan.@Nullable Bound bound(
-            Restrictions.@Nullable Range range, Predicate<Expression> usable) {
-        return range != null && usable.test(range.bound().value()) ? range.bound() : null;
+            IndexScan.@Nullable Bound bound, Predicate<Expression> usable) {
+        return bound != null && usable.test(bound.value()) ? bound : null;
     }
 
     private KeyPart keyPart(Expression key) {
         if (key instanceof SlotValue column)
             for (SlotValue own : source.columns())
                 if (own.name().equals(column.name())) return new KeyPart.OfColumn(own);
-        return new KeyPart.OfExpression(Expressions.comparableText(key), key.type(), source);
+        return new KeyPart.OfExpression(
+                Expressions.comparableText(key), key.type(), source, planner.assumptions());
     }
 
     /// Whether the value is the same in every run of the plan.
@@ -167,6 +173,8 @@ record HierarchyPlanner(
                 && (value instanceof Constant
                         || value instanceof Call
                         || value instanceof Conversion
+                        || value instanceof Conditional.Extreme
+                        || value instanceof ImpliedBounds.PrefixBound
                         || value instanceof Composite.NewArray)
                 && value.operands().stream().allMatch(HierarchyPlanner::isFixed);
     }

@@ -5,8 +5,6 @@ import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
-import io.capstan.sql.function.FunctionCatalog;
-import io.capstan.sql.function.ResolvedCall;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -23,7 +21,7 @@ final class ImpliedConditions {
     /// A larger class of equal columns gets no further equalities between them.
     private static final int MAX_CLASS_SIZE = 8;
 
-    private final FunctionCatalog functions;
+    private final Planner planner;
     private final BitSet innerSlots;
     private final List<Conjunct> conditions = new ArrayList<>();
 
@@ -33,8 +31,8 @@ final class ImpliedConditions {
     private final Set<BitSet> comparedPairs = new LinkedHashSet<>();
     private final Map<Integer, Expression> valueBySlot = new LinkedHashMap<>();
 
-    private ImpliedConditions(FunctionCatalog functions, JoinList list) {
-        this.functions = functions;
+    private ImpliedConditions(Planner planner, JoinList list) {
+        this.planner = planner;
 
         innerSlots = new BitSet();
         for (JoinList.Member member : list.members()) {
@@ -43,8 +41,8 @@ final class ImpliedConditions {
         for (Conjunct condition : list.conditions()) note(condition, list.slots());
     }
 
-    static List<Conjunct> of(JoinList list, FunctionCatalog functions) {
-        var implied = new ImpliedConditions(functions, list);
+    static List<Conjunct> of(JoinList list, Planner planner) {
+        var implied = new ImpliedConditions(planner, list);
         implied.classes.forEach(implied::complete);
         return implied.conditions;
     }
@@ -103,9 +101,6 @@ final class ImpliedConditions {
     }
 
     private void addEquality(Expression left, Expression right) {
-        if (!Columns.sortAlike(left.type(), right.type())) return;
-        ResolvedCall operator = functions.operator("=", left.type(), right.type());
-        conditions.add(
-                new Conjunct(new Call(operator, List.of(left, right), Call.Notation.OPERATOR)));
+        planner.comparison(left, "=", right).map(Conjunct::new).ifPresent(conditions::add);
     }
 }

@@ -25,14 +25,15 @@ record InvertedMatch(IndexProbe probe, List<Conjunct> matched) {
     /// A part of an index, and its key as the query would write it.
     private record Key(KeyPart written, InvertedPart part) {}
 
-    static Optional<InvertedMatch> of(Source.Stored source, List<Conjunct> conditions) {
+    static Optional<InvertedMatch> of(
+            Source.Stored source, List<Conjunct> conditions, Assumptions assumptions) {
         if (!(source.table() instanceof InvertedIndex.Owner owner)
                 || owner.invertedIndexes().isEmpty()) return Optional.empty();
         var keys = new ArrayList<Key>();
         for (InvertedIndex index : owner.invertedIndexes()) {
-            if (index.definition().proof(source, conditions).isEmpty()) continue;
+            if (index.definition().proof(source, conditions, assumptions).isEmpty()) continue;
             Iterator<InvertedPart> parts = index.parts().iterator();
-            for (KeyPart written : index.definition().keyParts(source))
+            for (KeyPart written : index.definition().keyParts(source, assumptions))
                 keys.add(new Key(written, parts.next()));
         }
         var matcher = new Matcher(keys, source.slots());

@@ -46,10 +46,11 @@ record JoinList(List<Member> members, List<Conjunct> conditions, BitSet slots) {
         return !SlotSets.isSubset(condition.slots(), slots);
     }
 
-    private void add(Source source) {
+    private void add(Source written) {
+        Source source = reduced(written);
         if (!(source instanceof Source.Join join) || join.kind() == Source.JoinKind.FULL) {
             addMember(source, JoinType.INNER, List.of());
-        } else if (join.kind() == Source.JoinKind.INNER || dropsUnmatchedRows(join)) {
+        } else if (join.kind() == Source.JoinKind.INNER || needsRowOf(join.right())) {
             conditions.addAll(join.conditions());
             add(join.left());
             add(join.right());
@@ -59,9 +60,23 @@ record JoinList(List<Member> members, List<Conjunct> conditions, BitSet slots) {
         }
     }
 
-    private boolean dropsUnmatchedRows(Source.Join join) {
-        return conditions.stream()
-                .anyMatch(condition -> condition.rejectsNulls(join.right().slots()));
+    /// A full join is a left join if the conditions need a row of one side.
+    private Source reduced(Source source) {
+        if (!(source instanceof Source.Join join) || join.kind() != Source.JoinKind.FULL)
+            return source;
+        boolean needsLeft = needsRowOf(join.left());
+        if (!needsLeft && !needsRowOf(join.right())) return source;
+        return new Source.Join(
+                Source.JoinKind.LEFT,
+                needsLeft ? join.left() : join.right(),
+                needsLeft ? join.right() : join.left(),
+                join.conditions(),
+                join.slots(),
+                join.dependencies());
+    }
+
+    private boolean needsRowOf(Source side) {
+        return conditions.stream().anyMatch(condition -> condition.rejectsNulls(side.slots()));
     }
 
     private void addMember(Source source, JoinType type, List<Conjunct> on) {

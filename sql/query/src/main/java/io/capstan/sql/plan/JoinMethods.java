@@ -77,13 +77,26 @@ final class JoinMethods {
         return switch (source) {
             case Source.Stored _ -> true;
             case Source.Fixed fixed -> VirtualTablePlanner.serves(fixed);
+            case Source.Union union ->
+                    union.branches().stream().noneMatch(branch -> branch.query().isVolatile())
+                            && union.branches().stream().anyMatch(JoinMethods::isRepeatable);
             case Source.Join join ->
                     isRepeatable(join.left())
                             && isRepeatable(join.right())
                             && join.conditions().stream().noneMatch(Conjunct::isVolatile);
             case Source.Derived(LogicalQuery query, _, _, _) ->
-                    !query.isVolatile() && query.acceptsConditions() && isRepeatable(query.from());
+                    !query.isVolatile()
+                            && query.acceptsConditionsOnKeys()
+                            && isRepeatable(withoutLateral(query.from()));
         };
+    }
+
+    /// A lateral item runs for each row anyway.
+    private static Source withoutLateral(Source from) {
+        return from instanceof Source.Join join
+                        && join.right().dependencies().intersects(join.left().slots())
+                ? withoutLateral(join.left())
+                : from;
     }
 
     /// The plan that finds the member's rows for one left row.

@@ -34,17 +34,29 @@ sealed interface KeyPart {
     }
 
     /// An expression. It is compared by its text, because that is what an index stores.
-    record OfExpression(String sql, SqlType type, Source.Stored source) implements KeyPart {
+    record OfExpression(String sql, SqlType type, Source.Stored source, Assumptions assumptions)
+            implements KeyPart {
         @Override
         public boolean matches(Expression expression) {
             if (expression instanceof Conversion cast
                     && cast.cast().keepsValue()
                     && Columns.sortAlike(cast.type(), type)
                     && matches(cast.operand())) return true;
-            return expression.type().is(type)
-                    && Collation.areAlike(expression.type(), type)
-                    && ComputedIndex.canCompare(expression, source)
-                    && Expressions.comparableText(expression).equals(sql);
+            if (!expression.type().is(type) || !Collation.areAlike(expression.type(), type))
+                return false;
+            Expression own = ComputedIndex.withOwnNames(expression, source);
+            if (!ComputedIndex.canCompare(own, source)) return false;
+            // Drivers send the key of `data ->> 'key'` as a parameter.
+            return Assumptions.hasParameter(own)
+                    ? assumptions.proves(
+                            sql,
+                            own,
+                            execution -> hasText(ComputedIndex.withValues(own, execution)))
+                    : hasText(own);
+        }
+
+        private boolean hasText(Expression expression) {
+            return Expressions.comparableText(expression).equals(sql);
         }
 
         @Override

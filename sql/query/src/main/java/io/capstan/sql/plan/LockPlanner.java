@@ -7,6 +7,8 @@ import io.capstan.sql.execution.KeyValues;
 import io.capstan.sql.execution.LockIfMatching;
 import io.capstan.sql.execution.LockRows;
 import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.Ordering;
+import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import java.util.ArrayList;
@@ -17,6 +19,39 @@ import java.util.List;
 /// reading first and saves a round trip.
 record LockPlanner(
         Planner planner, Source from, List<Conjunct> where, List<LogicalQuery.TableLock> locks) {
+    /// A plan that locks as it reads gives way only to one that costs less than this share of it.
+    private static final double JOINED_COST_SHARE = 0.5;
+
+    /// Plans the rows to lock. Subqueries may become joins, but a changed row is checked against
+    /// the subqueries themselves, which write the same slots. So a sort completes such a join
+    /// before the first lock.
+    CandidatePlan find(List<Conjunct> pushedDown, Goal goal) {
+        JoinList written = JoinList.of(from, where);
+        CandidatePlan direct = planner.planFrom(written, goal);
+        List<Expression> runOnce = new ArrayList<>();
+        boolean hasSubquery = false;
+        for (Conjunct condition : written.conditions()) {
+            if (condition.isVolatile()) return direct;
+            for (Subquery subquery : condition.subqueries()) {
+                hasSubquery = true;
+                if (subquery.operands().isEmpty()) runOnce.add(subquery);
+            }
+        }
+        JoinList joins = hasSubquery ? planner.withSemiJoins(from, where, pushedDown) : written;
+        if (joins.members().size() == written.members().size()) return direct;
+        List<Ordering> byKey =
+                locks.getFirst().table().primaryKey().stream().map(Ordering::ascending).toList();
+        CandidatePlan joined =
+                planner.sort(planner.planFrom(joins, goal.allRows()), byKey, from.slots());
+        double directCost =
+                direct.estimate().setup()
+                        + goal.passCost(direct)
+                        + planner.subqueries().cost(runOnce, 1);
+        return joined.estimate().setup() + goal.passCost(joined) < JOINED_COST_SHARE * directCost
+                ? joined
+                : direct;
+    }
+
     /// For UPDATE and DELETE.
     CandidatePlan forWrite(CandidatePlan rows) {
         return locked(rows, forWrite(rows.operator()));

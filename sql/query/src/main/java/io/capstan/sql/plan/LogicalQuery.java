@@ -122,14 +122,29 @@ public record LogicalQuery(
                 && grouping == null
                 && distinct == null
                 && order.isEmpty()
-                && !(from instanceof Source.Fixed);
+                && !(from instanceof Source.Fixed || from instanceof Source.Union);
+    }
+
+    /// Whether a condition on its result may spare it reading some rows.
+    public boolean gainsFromConditions() {
+        return acceptsConditionsOnKeys() && !isVolatile && !(from instanceof Source.Fixed);
     }
 
     /// Whether filtering the rows of FROM by an output column equals filtering the result.
     boolean acceptsConditions() {
-        return limit == null
+        return acceptsConditionsOnKeys()
                 && windows.isEmpty()
-                && (distinct == null || !distinct.on())
-                && (grouping == null || (!grouping.keys().isEmpty() && grouping.sets().isEmpty()));
+                && (distinct == null || !distinct.on());
+    }
+
+    /// The same for a column that is a key of all its windows, and of DISTINCT ON.
+    boolean acceptsConditionsOnKeys() {
+        return limit == null
+                && (grouping == null || hasPlainGroups())
+                && windows.stream().noneMatch(window -> window.partition().isEmpty());
+    }
+
+    boolean hasPlainGroups() {
+        return grouping != null && !grouping.keys().isEmpty() && grouping.sets().isEmpty();
     }
 }

@@ -3,7 +3,6 @@ package io.capstan.sql.plan;
 import io.capstan.sql.execution.HashMatch;
 import io.capstan.sql.execution.MergeJoin;
 import io.capstan.sql.execution.Ordering;
-import io.capstan.sql.execution.Sort;
 import io.capstan.sql.expression.Expression;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,22 +65,15 @@ final class MergeJoins {
         List<Integer> order = wanted.stream().takeWhile(slot -> slot >= 0).toList();
         paths.add(
                 new JoinPath(
-                        estimate, false, order, () -> sort(input.build(), side, keys, estimate)));
-        return paths;
-    }
-
-    private CandidatePlan sort(
-            CandidatePlan input, JoinedSet side, List<Expression> keys, Estimate estimate) {
-        SlotAllocator slots = planner.slots();
-        List<Ordering> order = keys.stream().map(Ordering::ascending).toList();
-        var sort =
-                new Sort(
-                        input.operator(),
-                        slots.usedAmong(side.slots),
-                        order,
+                        estimate,
                         false,
-                        slots.allocate());
-        return CandidatePlan.of(sort, estimate, input);
+                        order,
+                        () ->
+                                planner.sort(
+                                        input.build(),
+                                        keys.stream().map(Ordering::ascending).toList(),
+                                        side.slots)));
+        return paths;
     }
 
     private void offer(JoinStep step, JoinPath left, JoinPath right, List<Integer> keys) {

@@ -4,10 +4,13 @@ import io.capstan.sql.execution.AggregateCall;
 import io.capstan.sql.execution.FirstRows;
 import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Plans the input of a query whose only aggregates are `min` and `max` of indexed columns. Each
@@ -21,7 +24,11 @@ record MinMaxPlanner(
                 || !grouping.keys().isEmpty()
                 || !grouping.sets().isEmpty()
                 || query.isVolatile()
-                || !(query.from() instanceof Source.Stored)) {
+                || !(query.from() instanceof Source.Stored
+                        || (query.from() instanceof Source.Derived view
+                                && view.query().gainsFromConditions()
+                                && !grouping.aggregates().isEmpty()
+                                && planner.comparesCandidates()))) {
             return Optional.empty();
         }
         List<CandidatePlan> ends = new ArrayList<>();
@@ -49,18 +56,18 @@ record MinMaxPlanner(
         boolean isMax = call.function().name().equals("max");
         if (!(isMax || call.function().name().equals("min"))
                 || !Constant.TRUE.equals(call.filter())
-                || !(call.arguments().getFirst() instanceof SlotValue column)) {
+                || call.arguments().getFirst().type().is(SqlType.RECORD)) {
             return Optional.empty();
         }
-        CandidatePlan rows =
-                planner.planFrom(
-                        JoinList.of(query.from(), where),
-                        new Goal(List.of(new Ordering(column, isMax, isMax)), 1, passes));
-        return rows.sorted()
-                ? Optional.of(
-                        rows.filter(
-                                Conjunct.split(new LogicalExpression.Is(column, null, true)),
-                                rows.estimate()))
-                : Optional.empty();
+        Expression written = call.arguments().getFirst();
+        Expression value = Objects.requireNonNullElse(Columns.plain(written), written);
+        if (!(value instanceof SlotValue) && !planner.isIndexed(value)) return Optional.empty();
+        List<Conjunct> conditions = new ArrayList<>(where);
+        conditions.add(new Conjunct(new LogicalExpression.Is(value, null, true)));
+        return Optional.of(
+                        planner.planFrom(
+                                JoinList.of(query.from(), conditions),
+                                new Goal(List.of(new Ordering(value, isMax, isMax)), 1, passes)))
+                .filter(CandidatePlan::sorted);
     }
 }

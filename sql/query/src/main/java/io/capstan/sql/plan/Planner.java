@@ -2,14 +2,23 @@ package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.Distinct;
 import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.execution.ProjectSet;
+import io.capstan.sql.execution.Sort;
+import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.execution.TableColumns;
+import io.capstan.sql.expression.CachedExpression;
+import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Composite;
+import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
-import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.type.ArrayValue;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -29,7 +38,7 @@ public final class Planner {
     private final SlotAllocator slots;
     private final Namespace names;
     private final Optional<PlanningContext> context;
-    private final Estimates estimates = new Estimates();
+    private final Estimates estimates;
     private final Estimator estimator;
     private final TrialEvaluation trial;
     private final Subqueries subqueries;
@@ -40,6 +49,7 @@ public final class Planner {
         this.slots = slots;
         this.names = names;
         context = names.planning();
+        estimates = new Estimates(new Assumptions(context, slots));
         estimator = new Estimator(context, slots, estimates);
         trial = new TrialEvaluation(context, slots);
         subqueries = new Subqueries(slots, estimates);
@@ -54,6 +64,18 @@ public final class Planner {
         estimator.add(table);
     }
 
+    /// A condition of WHERE or ON that holds for the same rows, and may suit more indexes.
+    public Expression simplify(Expression condition) {
+        return context.isEmpty() ? condition : new Simplifier(this).where(condition);
+    }
+
+    /// Whether an index has this expression over the columns of its table.
+    public boolean isIndexed(Expression expression) {
+        int slot = Expressions.slots(expression).nextSetBit(0);
+        Source.Stored table = slot < 0 ? null : estimator.tableOf(slot);
+        return table != null && ComputedIndex.occursInAny(expression, table);
+    }
+
     public Subqueries subqueries() {
         return subqueries;
     }
@@ -65,8 +87,12 @@ public final class Planner {
     /// For a caller that reads at most `wantedRows`.
     public CandidatePlan plan(LogicalQuery query, double wantedRows) {
         CandidatePlan plan =
-                new SelectPlanner(this, query)
-                        .plan(List.of(), Goal.firstRows(wantedRows, Goal.Passes.UNKNOWN));
+                new SelectPlanner(
+                                this,
+                                query,
+                                List.of(),
+                                Goal.firstRows(wantedRows, Goal.Passes.UNKNOWN))
+                        .plan();
         estimates.addQuery(plan);
         return plan;
     }
@@ -77,7 +103,7 @@ public final class Planner {
         var locking =
                 new LockPlanner(
                         this, from, where, List.of(new LogicalQuery.TableLock(target, lock)));
-        CandidatePlan plan = locking.forWrite(planFrom(JoinList.of(from, where), Goal.ALL_ROWS));
+        CandidatePlan plan = locking.forWrite(locking.find(List.of(), Goal.ALL_ROWS));
         if (!(from instanceof Source.Stored))
             plan =
                     plan.then(
@@ -92,7 +118,7 @@ public final class Planner {
 
     /// Plans the rows of `from` that satisfy the conditions, without locks.
     public Operator planRows(Source from, List<Conjunct> where) {
-        CandidatePlan plan = planFrom(JoinList.of(from, where), Goal.ALL_ROWS);
+        CandidatePlan plan = planFrom(withSemiJoins(from, where, List.of()), Goal.ALL_ROWS);
         estimates.addQuery(plan);
         return plan.operator();
     }
@@ -106,8 +132,37 @@ public final class Planner {
                 && trial.constant(arguments.getLast()).orElse(null) instanceof Long last)
             return OptionalDouble.of(last.doubleValue() - first.doubleValue() + 1);
         return call.function().name().equals("unnest")
-                ? OptionalDouble.of(Selectivity.expectedLength(arguments.getFirst()))
+                ? OptionalDouble.of(expectedLength(arguments.getFirst()))
                 : OptionalDouble.empty();
+    }
+
+    double expectedLength(Expression array) {
+        return switch (array) {
+            case CachedExpression cached -> expectedLength(cached.operand());
+            case Conversion conversion when conversion.operand().type().isArray() ->
+                    expectedLength(conversion.operand());
+            case Composite.NewArray listed -> listed.operands().size();
+            case Subquery query when query.kind() != Subquery.Kind.SCALAR ->
+                    estimates
+                            .query(query.root())
+                            .map(CandidatePlan::rows)
+                            .orElse(Costs.UNKNOWN_COUNT);
+            default ->
+                    assumptions()
+                            .estimate(
+                                    "length",
+                                    List.of(array),
+                                    1,
+                                    Costs.UNKNOWN_COUNT,
+                                    values ->
+                                            values.getFirst() instanceof ArrayValue value
+                                                    ? value.size()
+                                                    : Costs.UNKNOWN_COUNT);
+        };
+    }
+
+    Assumptions assumptions() {
+        return estimates.assumptions();
     }
 
     SlotAllocator slots() {
@@ -122,12 +177,16 @@ public final class Planner {
         return estimator;
     }
 
-    FunctionCatalog functions() {
-        return names.forStoredText().functions();
+    /// The built-in comparison. Empty if it would need a cast.
+    Optional<Expression> comparison(Expression left, String symbol, Expression right) {
+        if (!Columns.sortAlike(left.type(), right.type())) return Optional.empty();
+        ResolvedCall operator =
+                names.forStoredText().functions().operator(symbol, left.type(), right.type());
+        return Optional.of(new Call(operator, List.of(left, right), Call.Notation.OPERATOR));
     }
 
     Selectivity selectivity(BitSet own) {
-        return new Selectivity(estimator, trial, own);
+        return new Selectivity(this, estimator, own);
     }
 
     long memoryBytes() {
@@ -147,7 +206,28 @@ public final class Planner {
     }
 
     private void countCandidate() {
-        if (candidates++ > 0) names.typeContext().checkInterrupt();
+        if (candidates++ > 0) checkInterrupt();
+    }
+
+    void checkInterrupt() {
+        names.typeContext().checkInterrupt();
+    }
+
+    /// The joins of `from`, and those that its subqueries stand for. The conditions that were
+    /// `pushedDown` stay as they are, because the query around it may use them in several places.
+    JoinList withSemiJoins(Source from, List<Conjunct> where, List<Conjunct> pushedDown) {
+        JoinList list = JoinList.of(from, where);
+        for (Conjunct condition : List.copyOf(list.conditions())) {
+            if (condition.subqueries().isEmpty()
+                    || pushedDown.contains(condition)
+                    || !comparesCandidates()) continue;
+            subqueries
+                    .semiJoin(
+                            condition,
+                            Source.Derived.over(from, List.of(), false).query().withWhere(where))
+                    .ifPresent(join -> list.replace(condition, join));
+        }
+        return list;
     }
 
     CandidatePlan planFrom(JoinList list, Goal goal) {
@@ -166,6 +246,7 @@ public final class Planner {
             case Source.Derived derived -> planDerived(derived, conditions, goal);
             case Source.Fixed fixed when VirtualTablePlanner.serves(fixed) ->
                     VirtualTablePlanner.plan(this, fixed, conditions);
+            case Source.Union union -> new UnionPlanner(this, union).plan(conditions, goal);
             case Source.Fixed fixed -> filter(planFixed(fixed), conditions, source.slots());
             case Source.Join join when join.kind() == Source.JoinKind.FULL ->
                     filter(new FromPlanner(this, goal).fullJoin(join), conditions, source.slots());
@@ -182,23 +263,22 @@ public final class Planner {
 
     private CandidatePlan planDerived(Source.Derived source, List<Conjunct> conditions, Goal goal) {
         LogicalQuery query = source.query();
-        BitSet computed = SlotSets.difference(source.slots(), query.from().slots());
-        List<Conjunct> outside = new ArrayList<>(conditions);
-        List<Conjunct> inside =
-                Conjunct.take(
-                        outside,
-                        condition ->
-                                query.acceptsConditions()
-                                        && !condition.isVolatile()
-                                        && !condition.slots().intersects(computed)
-                                        && (!source.isBarrier()
-                                                || Leakproof.isSafe(
-                                                        condition.expression(), source.slots())));
-        CandidatePlan rows = new SelectPlanner(this, query).plan(inside, goal);
+        var mover = new ConditionMover(this, query);
+        List<Conjunct> inside = new ArrayList<>();
+        List<Conjunct> outside = new ArrayList<>();
+        for (Conjunct condition : conditions)
+            mover.into(source, condition)
+                    .ifPresentOrElse(inside::addAll, () -> outside.add(condition));
+        double share = selectivity(source.slots()).of(outside);
+        CandidatePlan rows =
+                new SelectPlanner(
+                                this,
+                                query,
+                                inside,
+                                new Goal(goal.order(), goal.rows() / share, goal.passes()))
+                        .plan();
         if (source.isBarrier()) rows = Leakproof.sealed(rows);
-        if (outside.isEmpty()) return rows;
-        return rows.filter(
-                outside, rows.estimate().filtered(selectivity(source.slots()).of(outside)));
+        return rows.filter(outside, rows.estimate().filtered(share));
     }
 
     /// Keeps the rows that satisfy the conditions. `row` must be all slots that the input writes.
@@ -215,6 +295,15 @@ public final class Planner {
                         all.atMostOne()
                                 ? tested
                                 : tested.filtered(selectivity(row).of(conditions)));
+    }
+
+    /// Sorts all rows. `row` must be all slots that are read later.
+    CandidatePlan sort(CandidatePlan input, List<Ordering> order, BitSet row) {
+        return CandidatePlan.of(
+                new Sort(input.operator(), slots.usedAmong(row), order, false, slots.allocate()),
+                input.estimate()
+                        .blocked(Costs.sorting(input.estimate(), input.rows(), memoryBytes())),
+                input);
     }
 
     /// `filterOnly`: the slots that nothing reads after the scan.

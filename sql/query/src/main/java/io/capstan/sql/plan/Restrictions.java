@@ -3,8 +3,8 @@ package io.capstan.sql.plan;
 import io.capstan.sql.execution.IndexScan;
 import io.capstan.sql.execution.KeyValues;
 import io.capstan.sql.expression.ArrayComparison;
-import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Composite;
+import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
@@ -13,28 +13,37 @@ import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// What the conditions of a query say about one part of a key, in the forms that an index can use.
 final class Restrictions {
+    /// Further bounds of one column are only tested.
+    private static final int MAX_BOUNDS = 8;
 
-    private static final char LAST_ASCII = 0x7f;
+    private final Assumptions assumptions;
 
     private final KeyPart column;
     private final BitSet tableSlots;
     private @Nullable Equality equality;
-    private @Nullable Range lower;
-    private @Nullable Range upper;
+    private IndexScan.@Nullable Bound lower;
+    private IndexScan.@Nullable Bound upper;
+    private final List<Conjunct> bounding = new ArrayList<>();
 
     /// The column has one of some values.
     ///
-    /// @param exact whether that is all that the condition says
-    record Equality(KeyValues values, Conjunct condition, boolean exact) {}
+    /// @param test the part of the condition that says so
+    record Equality(KeyValues values, Conjunct condition, Expression test) {
+        /// Whether that is all that the condition says.
+        boolean exact() {
+            return !(test instanceof LogicalExpression.Or);
+        }
+    }
 
-    /// The column is above or below a value.
-    record Range(IndexScan.Bound bound, Conjunct condition) {}
-
-    Restrictions(KeyPart column, BitSet tableSlots, List<Conjunct> conditions) {
+    Restrictions(
+            KeyPart column, BitSet tableSlots, List<Conjunct> conditions, Assumptions assumptions) {
+        this.assumptions = assumptions;
         this.column = column;
         this.tableSlots = tableSlots;
         for (Conjunct condition : conditions) {
@@ -48,11 +57,16 @@ final class Restrictions {
         return equality;
     }
 
-    @Nullable Range lower() {
+    /// The conditions behind the bounds, and any that only rules out null.
+    List<Conjunct> bounding() {
+        return bounding;
+    }
+
+    IndexScan.@Nullable Bound lower() {
         return lower;
     }
 
-    @Nullable Range upper() {
+    IndexScan.@Nullable Bound upper() {
         return upper;
     }
 
@@ -62,92 +76,77 @@ final class Restrictions {
         if (comparison != null) {
             addComparison(comparison, condition);
         } else if (expression instanceof ArrayComparison any && isMembership(any)) {
-            addEquality(new KeyValues.AnyOf(any.array()), condition, true);
+            addEquality(new KeyValues.AnyOf(any.array()), condition, any);
         } else if (expression instanceof LogicalExpression.Is test
                 && test.expected() == null
-                && !test.negated()
+
                 // A row of nulls IS NULL too, but has another key.
                 && !test.operand().type().is(SqlType.RECORD)
                 && isColumn(test.operand())) {
-            addEquality(new KeyValues.Null(), condition, true);
+            if (test.negated()) bounding.add(condition);
+            else addEquality(new KeyValues.Null(), condition, test);
         } else if (expression instanceof LogicalExpression.Or or) {
             addAlternatives(or, condition);
-        } else if (expression instanceof Call like
-                && like.isInfix("~~")
-                && isColumn(like.operands().getFirst())) {
-            addLikePrefix(like.operands().getFirst(), like.operands().getLast(), condition);
+        } else {
+            for (Comparison bound : ImpliedBounds.of(expression, tableSlots, assumptions))
+                if (isColumn(bound.subject())) addComparison(bound, condition);
         }
     }
 
     private void addComparison(Comparison comparison, Conjunct condition) {
-        String operator = comparison.operator();
-        var range =
-                new Range(
-                        new IndexScan.Bound(comparison.value(), operator.endsWith("=")), condition);
-        if (operator.equals("=")) {
-            addEquality(new KeyValues.One(comparison.value()), condition, true);
-        } else if (operator.startsWith(">")) {
-            lower = range;
-        } else {
-            upper = range;
+        if (comparison.isEquality()) {
+            addEquality(new KeyValues.One(comparison.value()), condition, condition.expression());
+            return;
         }
+        bounding.add(condition);
+        if (comparison.isLowerBound()) lower = tighter(lower, comparison);
+        else upper = tighter(upper, comparison);
     }
 
-    private void addEquality(KeyValues values, Conjunct condition, boolean exact) {
+    /// Which of two bounds is the tighter one may show only when the statement runs.
+    private IndexScan.Bound tighter(IndexScan.@Nullable Bound earlier, Comparison next) {
+        boolean inclusive = next.holds(0);
+        if (earlier == null) return new IndexScan.Bound(next.value(), inclusive);
+        if (Expressions.same(earlier.value(), next.value()))
+            return new IndexScan.Bound(next.value(), inclusive && earlier.inclusive());
+        if (bounding.size() > MAX_BOUNDS) return earlier;
+        return new IndexScan.Bound(
+                new Conditional.Extreme(
+                        next.isLowerBound(), List.of(earlier.value(), next.value()), column.type()),
+                inclusive || earlier.inclusive());
+    }
+
+    private void addEquality(KeyValues values, Conjunct condition, Expression test) {
         if (equality == null || values instanceof KeyValues.One) {
-            equality = new Equality(values, condition, exact);
+            equality = new Equality(values, condition, test);
         }
     }
 
     /// Finds the values of `a` in `a = 1 OR (a = 2 AND b = 3)`.
     private void addAlternatives(LogicalExpression.Or or, Conjunct condition) {
-        List<Expression> values = new ArrayList<>();
+        List<Expression> tests = new ArrayList<>();
         for (Expression alternative : or.operands()) {
-            Expression value = requiredValue(alternative);
-            if (value == null || column.type().isArray()) {
-                return;
-            }
-            values.add(value);
+            Optional<Expression> test =
+                    Disjunctions.parts(alternative).stream().filter(this::isEquality).findFirst();
+            if (test.isEmpty() || column.type().isArray()) return;
+            tests.add(test.get());
         }
+        List<Expression> values =
+                tests.stream()
+                        .map(test -> Objects.requireNonNull(comparison(test)).value())
+                        .toList();
         addEquality(
                 new KeyValues.AnyOf(new Composite.NewArray(values, column.type().array())),
                 condition,
-                false);
-    }
-
-    private @Nullable Expression requiredValue(Expression alternative) {
-        for (Expression part :
-                alternative instanceof LogicalExpression.And
-                        ? alternative.operands()
-                        : List.of(alternative)) {
-            Comparison comparison = comparison(part);
-            if (comparison != null && comparison.operator().equals("=")) {
-                return comparison.value();
-            }
-        }
-        return null;
-    }
-
-    /// `LIKE 'ab%'` lies between 'ab' and 'ac', because text is ordered by its bytes.
-    private void addLikePrefix(Expression subject, Expression pattern, Conjunct condition) {
-        if (!Columns.sortAlike(column.type(), SqlType.TEXT)
-                || !(pattern instanceof Constant(String text, _))) {
-            return;
-        }
-        int length =
-                (int) text.chars().takeWhile(c -> c < LAST_ASCII && "%_\\".indexOf(c) < 0).count();
-        if (length > 0) {
-            String successor = text.substring(0, length - 1) + (char) (text.charAt(length - 1) + 1);
-            addComparison(
-                    new Comparison(
-                            subject, ">=", new Constant(text.substring(0, length), SqlType.TEXT)),
-                    condition);
-            addComparison(
-                    new Comparison(subject, "<", new Constant(successor, SqlType.TEXT)), condition);
-        }
+                new LogicalExpression.Or(tests));
     }
 
     private @Nullable Comparison comparison(Expression expression) {
+        if (expression instanceof LogicalExpression.Is test
+                && test.expected() != null
+                && !test.negated()
+                && isColumn(test.operand()))
+            return new Comparison(test.operand(), "=", new Constant(test.expected(), SqlType.BOOL));
         if (isColumn(expression)) return new Comparison(expression, "=", Constant.TRUE);
         if (expression instanceof LogicalExpression.Not not && isColumn(not.operand()))
             return new Comparison(not.operand(), "=", new Constant(false, SqlType.BOOL));
@@ -158,6 +157,11 @@ final class Restrictions {
                         && Columns.sortAlike(found.value().type(), column.type())
                 ? found
                 : null;
+    }
+
+    private boolean isEquality(Expression expression) {
+        Comparison found = comparison(expression);
+        return found != null && found.isEquality();
     }
 
     private boolean isMembership(ArrayComparison any) {

@@ -4,131 +4,145 @@ import io.capstan.sql.execution.Aggregate;
 import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Distinct;
 import io.capstan.sql.execution.GroupingSets;
+import io.capstan.sql.execution.Incremental;
 import io.capstan.sql.execution.Limit;
 import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.execution.ProjectSet;
 import io.capstan.sql.execution.Sort;
 import io.capstan.sql.execution.WindowAggregate;
-import io.capstan.sql.expression.Constant;
-import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
-import io.capstan.sql.expression.SlotValue;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Stacks the operators of one SELECT on its FROM clause: grouping, windows, set-returning
 /// functions, sorting, locks, the select list and the limit.
 final class SelectPlanner {
+    /// A query that needs a larger share of its rows sorts and groups them all at once.
+    private static final double MAX_INCREMENTAL_SHARE = 0.5;
+
     private final Planner planner;
     private final SlotAllocator slots;
     private final LogicalQuery query;
 
     /// The slots that the operators so far write.
-    private final BitSet written;
+    private final BitSet written = new BitSet();
 
-    SelectPlanner(Planner planner, LogicalQuery query) {
+    private final QueryGoal goal;
+    private final List<Conjunct> pushedDown;
+    private final List<Conjunct> where = new ArrayList<>();
+    private final List<Conjunct> having = new ArrayList<>();
+
+    /// The rows of FROM, while the operators so far get them one run at a time.
+    private @Nullable CandidatePlan runs;
+
+    /// With further conditions and a goal, both from the query around it.
+    SelectPlanner(Planner planner, LogicalQuery query, List<Conjunct> pushedDown, Goal outerGoal) {
         this.planner = planner;
         this.slots = planner.slots();
         this.query = query;
-        this.written = (BitSet) query.from().slots().clone();
+        this.pushedDown = pushedDown;
+        goal = new QueryGoal(planner, query, outerGoal);
+        where.addAll(query.where());
+        where.addAll(pushedDown);
+        if (query.grouping() == null) return;
+        for (Conjunct condition : query.grouping().having())
+            new ConditionMover(planner, query)
+                    .outOfHaving(condition)
+                    .ifPresentOrElse(where::addAll, () -> having.add(condition));
     }
 
-    /// Plans the query with further conditions and a goal, both from the query around it.
-    CandidatePlan plan(List<Conjunct> pushedDown, Goal outerGoal) {
-        List<Conjunct> where = new ArrayList<>(query.where());
-        where.addAll(pushedDown);
-        boolean keepsOrder =
-                query.grouping() == null && query.windows().isEmpty() && query.setCalls().isEmpty();
-        boolean servesOuterGoal =
-                keepsOrder && query.order().isEmpty() && query.acceptsConditions();
-        Goal ownGoal =
-                keepsOrder
-                        ? new Goal(fromOrder(), limitRows(), outerGoal.passes())
-                        : outerGoal.allRows();
-
-        Goal goal = (servesOuterGoal ? outerGoal : ownGoal).with(passes(outerGoal));
+    CandidatePlan plan() {
         CandidatePlan from =
                 new MinMaxPlanner(planner, query, where, goal.passes())
                         .plan()
-                        .orElseGet(() -> planner.planFrom(joins(where), goal));
+                        .orElseGet(() -> planFrom(goal.ofFrom()));
+        boolean isSorted = goal.keepsOrder() && from.sorted();
+        CandidatePlan all = stackOn(from, isSorted);
+        CandidatePlan best =
+                limit(all).withOrder(goal.passesOn() ? isSorted : goal.sortsForOuter(), List.of());
+        double share = goal.wantedRows() / all.rows();
+        if (isSorted || share > MAX_INCREMENTAL_SHARE) return best;
+        List<Ordering> keys = goal.presortedKeys();
+        for (int length = keys.size(); length > 0 && planner.comparesCandidates(); length--) {
+            CandidatePlan other = planInRuns(keys.subList(0, length), from.rows(), share);
+            if (other != null && cost(other) < cost(best)) best = other;
+        }
+        return best;
+    }
 
+    private double cost(CandidatePlan plan) {
+        return plan.estimate().setup() + goal.outer().passCost(plan);
+    }
+
+    private CandidatePlan planFrom(Goal wanted) {
+        return query.locks().isEmpty()
+                ? planner.planFrom(planner.withSemiJoins(query.from(), where, pushedDown), wanted)
+                : new LockPlanner(planner, query.from(), where, query.locks())
+                        .find(pushedDown, wanted);
+    }
+
+    private CandidatePlan stackOn(CandidatePlan from, boolean isSorted) {
+        written.clear();
+        written.or(query.from().slots());
         CandidatePlan rows = addWindows(group(from));
-        boolean needsSort = !query.order().isEmpty() && !(keepsOrder && from.sorted());
+        boolean needsSort = !query.order().isEmpty() && !isSorted;
+        if (!needsSort) rows = endRuns(rows);
         LogicalQuery.Deduplication distinct = query.distinct();
-        rows =
-                distinct == null
-                        ? sortAndLock(expandSets(rows, query.setCalls()), needsSort, where)
-                        : sortDistinct(rows, needsSort, distinct);
-        return limit(rows).withOrder(servesOuterGoal && from.sorted(), List.of());
+        return distinct == null
+                ? sortAndLock(expandSets(rows, query.setCalls()), needsSort)
+                : sortDistinct(rows, needsSort, distinct);
     }
 
-    /// A hash table of a correlated FROM clause would keep what its volatile parts gave first.
-    private Goal.Passes passes(Goal outerGoal) {
-        return query.isVolatile()
-                        && outerGoal.passes() == Goal.Passes.UNKNOWN
-                        && !(query.from() instanceof Source.Stored)
-                ? Goal.Passes.JOINED
-                : outerGoal.passes();
+    /// Null unless an index gives the order cheaply. `share`: how much of the result is read.
+    private @Nullable CandidatePlan planInRuns(
+            List<Ordering> order, double fromRows, double share) {
+        double runRows = fromRows / planner.estimator().groups(Ordering.values(order), fromRows);
+        CandidatePlan from = planFrom(new Goal(order, share * fromRows + runRows, goal.passes()));
+        if (!from.sorted()) return null;
+        runs =
+                from.then(
+                        new Incremental.Runs(
+                                from.operator(),
+                                slots.usedAmong(query.from().slots()),
+                                order,
+                                slots.allocate()));
+        return limit(stackOn(runs, false))
+                .withOrder(goal.sortsForOuter() || goal.isOuterOrder(order), List.of());
     }
 
-    /// A lock checks WHERE again for a changed row, so there the subqueries stay what they are.
-    private JoinList joins(List<Conjunct> where) {
-        JoinList list = JoinList.of(query.from(), where);
-        if (!query.locks().isEmpty() || !planner.comparesCandidates()) return list;
-        for (Conjunct condition : query.where())
-            planner.subqueries()
-                    .semiJoin(condition, query)
-                    .ifPresent(join -> list.replace(condition, join));
-
-        return list;
-    }
-
-    /// The sort keys as expressions over FROM, which an index on expressions may have.
-    private List<Ordering> fromOrder() {
-        List<Ordering> order = new ArrayList<>(query.order());
-        for (Compute.Output output : query.outputs())
-            order.replaceAll(key ->
-                    key.value() instanceof SlotValue value
-                                    && value.slot() == output.slot()
-                                    && !Expressions.isVolatile(output.value())
-                            ? key.withValue(output.value())
-                            : key);
-        return order;
-    }
-
-    /// The rows that LIMIT reads, with those that OFFSET skips.
-    private double limitRows() {
-        Limit.Bounds limit = query.limit();
-        return limit == null
-                ? Double.POSITIVE_INFINITY
-                : Math.max(
-                        1,
-                        count(limit.count(), Double.POSITIVE_INFINITY) + count(limit.offset(), 0));
-    }
-
-    private static double count(Expression clause, double ifAbsent) {
-        return switch (clause) {
-            case Constant(Long rows, _) -> rows.doubleValue();
-            case Constant _ -> ifAbsent;
-            case Conversion conversion -> count(conversion.operand(), ifAbsent);
-            default -> Costs.UNKNOWN_COUNT;
-        };
+    private CandidatePlan endRuns(CandidatePlan body) {
+        if (runs == null) return body;
+        var input = (Incremental.Runs) runs.operator();
+        double count = planner.estimator().groups(Ordering.values(input.order()), runs.rows());
+        double before = runs.estimate().startup();
+        runs = null;
+        Estimate all = body.estimate().plus(count * Costs.HASHED_ROW);
+        return body.then(
+                new Incremental(body.operator(), input),
+                new Estimate(
+                        all.rows(),
+                        all.width(),
+                        before + (all.total() - before) / count,
+                        all.total(),
+                        all.setup(),
+                        false));
     }
 
     private CandidatePlan limit(CandidatePlan input) {
         Limit.Bounds limit = query.limit();
         if (limit == null) return input;
         Estimate all = input.estimate();
-        double read = Math.min(all.rows(), limitRows());
+        double read = Math.min(all.rows(), goal.limitRows());
         Estimate first =
                 all.plus((all.startup() - all.total()) * (1 - read / all.rows()))
-                        .filtered((read - count(limit.offset(), 0)) / all.rows());
-        boolean one = limit.ties().isEmpty() && limitRows() == 1;
+                        .filtered((read - goal.offsetRows()) / all.rows());
+        boolean one = limit.ties().isEmpty() && goal.limitRows() == 1;
         return input.then(new Limit(input.operator(), limit), one ? first.asOneRow() : first);
     }
 
@@ -153,8 +167,7 @@ final class SelectPlanner {
                 grouped(keyed.estimate(), grouping.keys())
                         .blocked(keyed.rows() * grouping.aggregates().size() * Costs.HANDLED_ROW)
                         .withWidth(planner.estimator().width(results));
-        return planner.filter(
-                CandidatePlan.of(operator, groups, keyed), grouping.having(), written);
+        return planner.filter(CandidatePlan.of(operator, groups, keyed), having, written);
     }
 
     private CandidatePlan groupBySets(CandidatePlan input, LogicalQuery.Grouping grouping) {
@@ -175,7 +188,7 @@ final class SelectPlanner {
         Estimate all =
                 Estimate.of(groups, input.estimate().width(), 0, 0)
                         .after(input.estimate().total() + cost);
-        return planner.filter(CandidatePlan.of(operator, all, input), grouping.having(), written);
+        return planner.filter(CandidatePlan.of(operator, all, input), having, written);
     }
 
     private Estimate grouped(Estimate input, List<Expression> keys) {
@@ -229,8 +242,7 @@ final class SelectPlanner {
 
     /// Outputs that are no sort keys are computed last: only for the rows within the limit, and
     /// from the newest version of a locked row.
-    private CandidatePlan sortAndLock(
-            CandidatePlan input, boolean needsSort, List<Conjunct> where) {
+    private CandidatePlan sortAndLock(CandidatePlan input, boolean needsSort) {
         CandidatePlan rows = input;
         if (needsSort) {
             var keySlots = new BitSet();
@@ -322,9 +334,15 @@ final class SelectPlanner {
     private CandidatePlan sort(CandidatePlan input, boolean everyRowReachesLimit) {
         boolean topOnly =
                 everyRowReachesLimit && query.limit() != null && query.limit().ties().isEmpty();
-        return input.then(
-                new Sort(input.operator(), currentRow(), query.order(), topOnly, slots.allocate()),
-                sorted(input.estimate(), topOnly ? limitRows() : input.rows()));
+        return endRuns(
+                input.then(
+                        new Sort(
+                                input.operator(),
+                                currentRow(),
+                                query.order(),
+                                topOnly,
+                                slots.allocate()),
+                        sorted(input.estimate(), topOnly ? goal.limitRows() : input.rows())));
     }
 
     private Estimate sorted(Estimate input, double keptRows) {

@@ -1,11 +1,7 @@
 package io.capstan.sql.plan;
 
 import io.capstan.sql.expression.ArrayComparison;
-import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Call;
-import io.capstan.sql.expression.Composite;
-import io.capstan.sql.expression.Constant;
-import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.LogicalExpression;
@@ -18,14 +14,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the share of rows for which conditions hold. Different columns count as independent,
 /// and the guesses for values without statistics are PostgreSQL's.
 ///
 /// @param own the slots of these rows; any other has one unknown value
-record Selectivity(Estimator estimator, TrialEvaluation trial, BitSet own) {
+record Selectivity(Planner planner, Estimator estimator, BitSet own) {
     private static final double RARE = 0.005;
     private static final double ONE_BOUND = 1 / 3.0;
     private static final double PATTERN = 0.05;
@@ -39,20 +35,27 @@ record Selectivity(Estimator estimator, TrialEvaluation trial, BitSet own) {
     }
 
     /// The bounds of one column are not independent, so they are taken together.
-    private double ofAll(List<Expression> conditions) {
+    double ofAll(List<Expression> conditions) {
         Map<BitSet, List<Expression>> boundsBySlots = new LinkedHashMap<>();
         double product = 1;
         for (Expression condition : conditions) {
-            Comparison comparison = Comparison.of(condition, own);
-            if (comparison != null && comparison.isRange())
+            List<Comparison> bounds = boundsOf(condition);
+            if (!bounds.isEmpty())
                 boundsBySlots
                         .computeIfAbsent(
-                                Expressions.slots(comparison.subject()), _ -> new ArrayList<>())
+                                Expressions.slots(bounds.getFirst().subject()),
+                                _ -> new ArrayList<>())
                         .add(condition);
             else product *= of(condition);
         }
         for (List<Expression> bounds : boundsBySlots.values()) product *= range(bounds);
         return product;
+    }
+
+    private List<Comparison> boundsOf(Expression condition) {
+        List<Comparison> implied = ImpliedBounds.of(condition, own, planner.assumptions());
+        Comparison comparison = implied.isEmpty() ? Comparison.of(condition, own) : null;
+        return comparison != null && comparison.isRange() ? List.of(comparison) : implied;
     }
 
     double of(Expression condition) {
@@ -61,7 +64,7 @@ record Selectivity(Estimator estimator, TrialEvaluation trial, BitSet own) {
 
     private double estimate(Expression condition) {
         Comparison comparison = Comparison.of(condition, own);
-        if (comparison != null && comparison.isRange()) return range(List.of(condition));
+        if (!boundsOf(condition).isEmpty()) return range(List.of(condition));
         if (comparison != null) {
             double equal = equality(comparison.subject(), comparison.value());
             return comparison.isEquality() ? equal : present(comparison.subject()) - equal;
@@ -80,6 +83,11 @@ record Selectivity(Estimator estimator, TrialEvaluation trial, BitSet own) {
                     when list.operator().name().equals(list.all() ? "<>" : "=")
                             && !list.operator().takesShapes() ->
                     list.all() ? present(list.left()) - membership(list) : membership(list);
+            case Call call
+                    when call.isInfix("=")
+                            && Expressions.same(
+                                    call.operands().getFirst(), call.operands().getLast()) ->
+                    present(call.operands().getFirst());
             case Call call when call.isInfix("=") ->
                     1
                             / Math.max(
@@ -104,54 +112,71 @@ record Selectivity(Estimator estimator, TrialEvaluation trial, BitSet own) {
     }
 
     private double equality(Expression subject, Expression value) {
-        return equality(subject, value.type(), trial.constant(value));
-    }
-
-    private double equality(Expression subject, SqlType type, Optional<Object> value) {
-        Distribution distribution = distribution(subject, type);
-        return distribution != null && value.isPresent()
-                ? distribution.equalTo(value.get())
-                : present(subject) / estimator.distinct(subject);
+        Distribution distribution = distribution(subject, value.type());
+        double average = present(subject) / estimator.distinct(subject);
+        return distribution == null || distribution.isEven()
+                ? average
+                : byValues(
+                        subject,
+                        "=",
+                        List.of(value),
+                        average,
+                        values -> distribution.equalTo(values.getFirst()));
     }
 
     private double membership(ArrayComparison list) {
-        SqlType type = list.array().type().element();
-        double average = equality(list.left(), type, Optional.empty());
-        if (!(trial.constant(list.array()).orElse(null) instanceof ArrayValue array))
-            return Math.min(UNKNOWN, average * expectedLength(list.array()));
-        if (array.size() > MAX_EXAMINED_VALUES) return Math.min(1, average * array.size());
-        double sum = 0;
-        for (Object element : array.elements()) {
-            if (element != null) sum += equality(list.left(), type, Optional.of(element));
-        }
-        if (Columns.plain(list.left()) != null) return Math.min(1, sum);
-        return list.all() ? 1 - tried(list, 1 - sum) : tried(list, sum);
-    }
-
-    static double expectedLength(Expression array) {
-        return switch (array) {
-            case CachedExpression cached -> expectedLength(cached.operand());
-            case Conversion conversion -> expectedLength(conversion.operand());
-            case Composite.NewArray listed -> listed.operands().size();
-            case Constant(ArrayValue value, _) -> value.size();
-            default -> Costs.UNKNOWN_COUNT;
-        };
+        double length = planner.expectedLength(list.array());
+        double average =
+                Math.min(
+                        TrialEvaluation.isHarmless(list.array()) ? 1 : UNKNOWN,
+                        length * present(list.left()) / estimator.distinct(list.left()));
+        if (length > MAX_EXAMINED_VALUES) return average;
+        if (Columns.plain(list.left()) == null)
+            return list.all() ? 1 - tried(list, 1 - average) : tried(list, average);
+        Distribution distribution = distribution(list.left(), list.array().type().element());
+        return distribution == null || distribution.isEven()
+                ? average
+                : byValues(
+                        list.left(),
+                        "any",
+                        List.of(list.array()),
+                        average,
+                        values -> distribution.equalToAny((ArrayValue) values.getFirst()));
     }
 
     private double range(List<Expression> conditions) {
-        List<Comparison> bounds = new ArrayList<>();
-        List<Object> limits = new ArrayList<>();
-        Distribution distribution = null;
-        for (Expression condition : conditions) {
-            Comparison bound = Objects.requireNonNull(Comparison.of(condition, own));
-            bounds.add(bound);
-            distribution = distribution(bound.subject(), bound.value().type());
-            if (distribution != null) trial.constant(bound.value()).ifPresent(limits::add);
-        }
-        if (distribution != null && limits.size() == bounds.size())
-            return distribution.within(bounds, limits);
-        boolean closed = bounds.stream().map(Comparison::isLowerBound).distinct().count() == 2;
-        return tried(LogicalExpression.and(conditions), closed ? RARE : ONE_BOUND);
+        List<Comparison> bounds =
+                conditions.stream().flatMap(condition -> boundsOf(condition).stream()).toList();
+        List<Expression> limits = bounds.stream().map(Comparison::value).toList();
+        double guess =
+                bounds.stream().map(Comparison::isLowerBound).distinct().count() == 2
+                        ? RARE
+                        : ONE_BOUND;
+        Expression subject = bounds.getFirst().subject();
+        Distribution distribution = distribution(subject, limits.getFirst().type());
+        if (distribution == null
+                || bounds.stream()
+                        .anyMatch(bound ->
+                                distribution(bound.subject(), bound.value().type()) == null))
+            return tried(LogicalExpression.and(conditions), guess);
+        return byValues(
+                subject,
+                bounds.stream().map(Comparison::operator).toList(),
+                limits,
+                guess,
+                values -> distribution.within(bounds, values));
+    }
+
+    /// For parameters the first partition answers for all, or each would need a plan of its own.
+    private double byValues(
+            Expression column,
+            Object test,
+            List<Expression> inputs,
+            double guess,
+            ToDoubleFunction<List<Object>> share) {
+        int slot = Columns.slot(column);
+        double rows = estimator.rows(Objects.requireNonNull(estimator.tableOf(slot)));
+        return planner.assumptions().estimate(List.of(slot, test), inputs, rows, guess, share);
     }
 
     private @Nullable Distribution distribution(Expression subject, SqlType comparedWith) {
@@ -171,7 +196,8 @@ record Selectivity(Estimator estimator, TrialEvaluation trial, BitSet own) {
         SlotValue column = Expressions.references(List.of(condition)).getFirst();
         Distribution distribution = distribution(column, column.type());
         if (distribution == null) return guess;
-        return trial.matches(
+        return planner.trial()
+                .matches(
                         condition,
                         Objects.requireNonNull(estimator.column(column)),
                         distribution.samples())

@@ -95,7 +95,19 @@ public sealed interface Source {
         }
     }
 
-    /// Something that can be read in only one way, such as VALUES, a function or a UNION.
+    /// A UNION of any number of queries, each of which computes the `columns`.
+    ///
+    /// @param depth 1, and 1 more for each union that is nested on its left
+    record Union(
+            List<Derived> branches,
+            boolean all,
+            List<Expression> columns,
+            int depth,
+            BitSet slots,
+            BitSet dependencies)
+            implements Source {}
+
+    /// Something that can be read in only one way, such as VALUES, a function or an EXCEPT.
     record Fixed(Operator operator, double rows, BitSet slots, BitSet dependencies)
             implements Source {
         public Fixed withOutput(Compute.Output output) {

@@ -2,7 +2,6 @@ package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.BatchedScan;
 import io.capstan.sql.execution.HashMatch;
-import io.capstan.sql.execution.IndexScan;
 import io.capstan.sql.execution.InvertedScan;
 import io.capstan.sql.execution.KeyLookup;
 import io.capstan.sql.execution.SourceOperator;
@@ -10,7 +9,6 @@ import io.capstan.sql.execution.TableColumns;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Parameter;
-import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.TableStatistics;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -59,13 +57,17 @@ final class TablePlanner {
         if (source.table().hasDescendants() && source.table() instanceof Hierarchy.Owner owner)
             return new HierarchyPlanner(planner, source, conditions, goal)
                     .candidates(owner.hierarchy());
-        List<IndexMatch> matches = matches();
+        List<IndexMatch> matches = IndexMatch.ofPlainIndexes(planner, source, conditions);
+        if (!namesOneRow(matches))
+            matches.addAll(IndexMatch.ofComputedIndexes(planner, source, conditions));
         for (IndexMatch match : matches) {
             if (match.isLookup() && match.hasOnePrefix()) return withBatch(match, lookup(match));
         }
         IndexMatch primary = matches.isEmpty() ? null : matches.getFirst();
-        if (primary != null && primary.isLookup() && goal.order().isEmpty())
-            return List.of(lookup(primary));
+        if (primary != null
+                && primary.isLookup()
+                && !primary.multipliesAlternatives()
+                && goal.order().isEmpty()) return List.of(lookup(primary));
         return compare(matches, joinSlots);
     }
 
@@ -76,12 +78,12 @@ final class TablePlanner {
         List<CandidatePlan> candidates = new ArrayList<>();
         boolean hasCondition = false;
         for (IndexMatch match : matches) {
-            boolean restricts = !match.matched.isEmpty() || !match.proof.isEmpty();
+
             if (match.isLookup()) candidates.add(lookup(match));
             else if (!match.index.ordered()) continue;
-            else if (restricts || hasUsefulOrder(match, joinSlots))
+            else if (!match.readsAll() || hasUsefulOrder(match, joinSlots))
                 candidates.addAll(withBatch(match, scan(match, tableRows)));
-            hasCondition |= restricts;
+            hasCondition |= match.restricts();
             if (match.index.ordered() && !goal.order().isEmpty() && !match.provides(goal.order())) {
                 IndexMatch backward = match.reversed(conditions);
                 if (backward.provides(goal.order()))
@@ -89,31 +91,23 @@ final class TablePlanner {
                             backward.isLookup() ? lookup(backward) : scan(backward, tableRows));
             }
         }
-        Optional<InvertedMatch> inverted = InvertedMatch.of(source, conditions);
+        Optional<InvertedMatch> inverted =
+                InvertedMatch.of(source, conditions, planner.assumptions());
         inverted.ifPresent(match -> candidates.add(search(match, tableRows)));
         hasCondition |= inverted.isPresent();
+        hasCondition |= candidates.addAll(alternatives().candidates());
         if (!hasCondition || tableRows > SMALL_TABLE_ROWS)
             candidates.addFirst(everything(tableRows));
         return candidates;
     }
 
-    private List<IndexMatch> matches() {
-        List<IndexMatch> matches = new ArrayList<>();
-        for (Index index : source.table().indexes())
-            matches.add(IndexMatch.of(source, index, conditions));
-        if (!(source.table() instanceof ComputedIndex.Owner owner)) return matches;
-        for (ComputedIndex computed : owner.computedIndexes()) {
-            computed.proof(source, conditions)
-                    .ifPresent(proof ->
-                            matches.add(
-                                    new IndexMatch(
-                                            source,
-                                            computed.index(),
-                                            computed.keyParts(source),
-                                            conditions,
-                                            proof)));
-        }
-        return matches;
+    private static boolean namesOneRow(List<IndexMatch> matches) {
+        for (IndexMatch match : matches) if (match.isLookup() && match.hasOnePrefix()) return true;
+        return false;
+    }
+
+    private OrPlanner alternatives() {
+        return new OrPlanner(planner, source, table, conditions, Estimate.of(rows, width, 0, 0));
     }
 
     private boolean hasUsefulOrder(IndexMatch match, BitSet joinSlots) {
@@ -140,14 +134,8 @@ final class TablePlanner {
     }
 
     private CandidatePlan lookup(IndexMatch match) {
-        var lookup =
-                new KeyLookup(
-                        table,
-                        match.index,
-                        match.prefix,
-                        Conjunct.expressions(match.matched),
-                        null);
-        double cost = trips(match) * (Costs.ROUND_TRIP + match.prefixCount() * Costs.SEEK);
+        KeyLookup lookup = match.lookup(table);
+        double cost = match.trips(table) * (Costs.ROUND_TRIP + match.prefixCount() * Costs.SEEK);
         Estimate estimate =
                 Estimate.of(match.prefixCount(), planner.estimator().width(row), cost, cost);
         boolean one = lookup.hasOneKey();
@@ -158,25 +146,16 @@ final class TablePlanner {
     }
 
     private CandidatePlan scan(IndexMatch match, double tableRows) {
-        List<Conjunct> selecting = new ArrayList<>(match.matched);
-        match.proof.stream()
-                .filter(part -> !selecting.contains(part))
-                .toList()
-                .forEach(selecting::add);
-        double entries =
-                selecting.isEmpty()
-                        ? allRows(tableRows)
-                        : Math.max(
-                                1, tableRows * planner.selectivity(source.slots()).of(selecting));
-        double perEntry =
-                Costs.SCANNED_ROW
-                        + (match.index.primary() ? 0 : Costs.RETURNED_ROW + Costs.HANDLED_ROW)
-                        + (trips(match) - 1) * Costs.SEEK;
-        double startup = trips(match) * Costs.ROUND_TRIP + Costs.SEEK;
+        if (!goal.order().isEmpty() && match.provides(goal.order())) {
+            Optional<CandidatePlan> narrowed = alternatives().narrowed(match);
+            if (narrowed.isPresent()) return narrowed.get().withOrder(true, match.order());
+        }
+        double entries = match.readsAll() ? allRows(tableRows) : match.entries();
+        double startup = match.trips(table) * Costs.ROUND_TRIP + Costs.SEEK;
         Estimate estimate =
                 Estimate.of(rows, width, startup, startup + (match.prefixCount() - 1) * Costs.SEEK)
-                        .plus(entries * perEntry + Costs.returning(rows, width));
-        return CandidatePlan.of(indexScan(match, match.matched), estimate)
+                        .plus(entries * match.entryCost(table) + Costs.returning(rows, width));
+        return CandidatePlan.of(match.scan(table, match.matched), estimate)
                 .withOrder(match.provides(goal.order()), match.order())
                 .filter(without(match.matched), estimate);
     }
@@ -190,21 +169,6 @@ final class TablePlanner {
         return CandidatePlan.of(scan, estimate).filter(without(match.matched()), estimate);
     }
 
-    private IndexScan indexScan(IndexMatch match, List<Conjunct> tested) {
-        return new IndexScan(
-                table,
-                match.index,
-                match.prefix,
-                match.lower,
-                match.upper,
-                Conjunct.expressions(tested));
-    }
-
-    /// The rows behind the entries of a secondary index cost a second round trip.
-    private int trips(IndexMatch match) {
-        return match.index.primary() || source.table().covers(match.index, table.used()) ? 1 : 2;
-    }
-
     /// Adds the same plan with its keys fetched in batches, if they come from an outer row.
     private List<CandidatePlan> withBatch(IndexMatch match, CandidatePlan single) {
         HashMatch keys = goal.passes() == Goal.Passes.ONE ? null : batchKeys(match);
@@ -216,13 +180,13 @@ final class TablePlanner {
         var batched =
                 new BatchedScan(
                         single.operator(),
-                        indexScan(match, local),
+                        match.scan(table, local),
                         keys,
                         slots.usedAmong(row),
                         slots.allocate(),
                         slots.allocate());
         Estimate alone = single.estimate();
-        double work = alone.rows() * Costs.HASHED_ROW - trips(match) * Costs.ROUND_TRIP;
+        double work = alone.rows() * Costs.HASHED_ROW - match.trips(table) * Costs.ROUND_TRIP;
         return List.of(single, single.then(batched, alone.blocked(work)));
     }
 

@@ -3,12 +3,15 @@ package io.capstan.sql.plan;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.expression.ArrayComparison;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.Parameter;
+import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.relation.Need;
@@ -57,16 +60,28 @@ final class TrialEvaluation {
     /// Whether it needs no parameter or table, and has no effect. The clock may be read.
     static boolean isHarmless(Expression expression) {
         return !Expressions.anyMatch(
+                expression, node -> node instanceof Parameter || needsRun(node));
+    }
+
+    /// Whether it reads no row, and is harmless once the parameters have values.
+    static boolean isKnownWithParameters(Expression expression) {
+        return !Expressions.anyMatch(
                 expression,
                 node ->
-                        node instanceof Parameter
-                                || (node instanceof Call call
-                                        && call.function().definition().body()
-                                                instanceof UserRoutine.Body)
-                                || node instanceof Subquery
-                                || node.volatility() == Volatility.VOLATILE
-                                || (node.volatility() == Volatility.STABLE
-                                        && node.type().category() != 'D'));
+                        node instanceof SlotValue
+                                || (!(node instanceof Parameter) && needsRun(node)));
+    }
+
+    private static boolean needsRun(Expression node) {
+        return (node instanceof Call call
+                        && call.function().definition().body() instanceof UserRoutine.Body)
+                || (node instanceof ArrayComparison any
+                        && any.operator().definition().body() instanceof UserRoutine.Body)
+                || (node instanceof Conversion cast && cast.cast().checksDomain())
+                || node instanceof Subquery
+                || node.volatility() == Volatility.VOLATILE
+                || (node.volatility() == Volatility.STABLE
+                        && "DE".indexOf(node.type().category()) < 0);
     }
 
     <T> Optional<T> attempt(Function<Execution, Optional<T>> work) {

@@ -1,7 +1,7 @@
 /// Chooses the operators for a bound query: indexes, join order and join methods.
 ///
-/// It compares plans by [costs][Costs] that follow from the statistics of tables. A plan does not
-/// depend on the values of parameters, so a prepared statement keeps it until those change. Start
+/// It compares plans by [costs][Costs] that follow from the statistics of tables. A plan holds no
+/// values of parameters, only [Assumptions] about them, so a prepared statement can keep it. Start
 /// at [io.capstan.sql.plan.Planner].
 @NullMarked
 package io.capstan.sql.plan;

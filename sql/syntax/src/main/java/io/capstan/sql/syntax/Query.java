@@ -42,6 +42,28 @@ public record Query(
         return new Query(null, body, List.of(), null, null, false, List.of());
     }
 
+    /// The only thing that the query selects, if it has no other clause and no subquery.
+    public @Nullable Expr soleExpression() {
+        if (!(body instanceof Select select)
+                || !equals(of(select))
+                || select.items().size() != 1
+                || !select.from().isEmpty()
+                || select.where() != null
+                || !select.groupBy().isEmpty()
+                || select.having() != null
+                || !select.windows().isEmpty()) return null;
+        Expr expr = select.items().getFirst().expr();
+        return Exprs.isStar(expr) || hasSubquery(expr) ? null : expr;
+    }
+
+    private static boolean hasSubquery(Expr expr) {
+        return expr instanceof Expr.ScalarSubquery
+                || expr instanceof Expr.Exists
+                || expr instanceof Expr.ArraySubquery
+                || expr instanceof Expr.SubqueryComparison
+                || Exprs.children(expr).stream().anyMatch(Query::hasSubquery);
+    }
+
     /// What produces the rows, before they are sorted and limited.
     public sealed interface Body {}
 

@@ -1,0 +1,74 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.binder.BoundStatement;
+import io.capstan.sql.type.UnreadValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The plans of one statement for different values of its parameters. The generic plan was made
+/// without values. Each plan serves the values for which its [Assumptions] hold.
+final class PlanVariants {
+    /// With more plans, the one that has not run for longest is dropped.
+    private static final int MAX_PLANS = 8;
+
+    /// The same if they have more slots and parameters together, which take about 200 bytes each.
+    private static final int MAX_SIZE = 2_000;
+
+    private final RowPlan generic;
+    private final BoundStatement bound;
+    private final SessionContext context;
+
+    /// The last used first.
+    private final List<RowPlan> plans = new ArrayList<>();
+
+    private RowPlan latest;
+
+    PlanVariants(RowPlan generic, BoundStatement bound, SessionContext context) {
+        this.generic = generic;
+        this.bound = bound;
+        this.context = context;
+        latest = generic;
+    }
+
+    RowPlan latest() {
+        return latest;
+    }
+
+    /// Null if these values need a new plan.
+    @Nullable RowPlan find(@Nullable Object[] parameters) {
+        if (generic.assumptions().isEmpty()) return generic;
+        RowPlan found =
+                context.settings().get("plan_cache_mode").equals("force_generic_plan")
+                        ? generic
+                        : fitting(read(parameters));
+        if (found != null) latest = found;
+        return found;
+    }
+
+    RowPlan get(@Nullable Object[] parameters, Function<@Nullable Object[], Plan> planner) {
+        RowPlan found = find(parameters);
+        if (found != null) return found;
+        latest = (RowPlan) planner.apply(read(parameters));
+        plans.addFirst(latest);
+        if (plans.size() > Math.clamp(MAX_SIZE / (bound.size() + 1), 1, MAX_PLANS))
+            plans.removeLast();
+        return latest;
+    }
+
+    private @Nullable RowPlan fitting(@Nullable Object[] values) {
+        for (int i = 0; i < plans.size(); i++) {
+            if (!plans.get(i).assumptions().holdFor(values)) continue;
+            RowPlan found = plans.remove(i);
+            if (found.isOutdated()) return null;
+            plans.addFirst(found);
+            return found;
+        }
+        return generic.assumptions().holdFor(values) ? generic : null;
+    }
+
+    private @Nullable Object[] read(@Nullable Object[] parameters) {
+        return UnreadValue.readAll(parameters, bound.parameterTypes(), context.functions());
+    }
+}

@@ -1,0 +1,132 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.execution.Limit;
+import io.capstan.sql.execution.Ordering;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Conversion;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.SlotValue;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// What one SELECT wants of its FROM clause, given what the query around it wants.
+record QueryGoal(Planner planner, LogicalQuery query, Goal outer) {
+    /// An index is asked for at most this many of the first keys of an order that it cannot give.
+    private static final int MAX_PRESORTED_KEYS = 3;
+
+    /// Whether the rows keep the order of FROM until they are sorted.
+    boolean keepsOrder() {
+        return query.grouping() == null && query.windows().isEmpty() && query.setCalls().isEmpty();
+    }
+
+    /// Whether FROM is asked for the order of the outer query.
+    boolean passesOn() {
+        return keepsOrder() && query.order().isEmpty() && query.acceptsConditions();
+    }
+
+    /// Whether ORDER BY begins with the order of the outer query. A lock may change a sorted row.
+    boolean sortsForOuter() {
+        List<Ordering> own = query.order();
+        if (outer.order().size() > own.size() || !query.locks().isEmpty()) return false;
+        return IntStream.range(0, outer.order().size())
+                .allMatch(i ->
+                        Expressions.same(own.get(i).value(), outer.order().get(i).value())
+                                && own.get(i).direction().equals(outer.order().get(i).direction()));
+    }
+
+    Goal ofFrom() {
+        if (!keepsOrder()) return outer.allRows().with(passes());
+        return new Goal(order(), wantedRows(), passes());
+    }
+
+    private boolean takesOuterOrder() {
+        return query.order().isEmpty()
+                && (keepsOrder()
+                        ? query.acceptsConditions()
+                        : query.limit() == null && query.distinct() == null);
+    }
+
+    private List<Ordering> order() {
+        return new ConditionMover(planner, query)
+                .overFrom(takesOuterOrder() ? outer.order() : query.order());
+    }
+
+    /// How many rows are read of those that reach LIMIT.
+    double wantedRows() {
+        return takesOuterOrder() || sortsForOuter()
+                ? Math.min(limitRows(), outer.rows() + offsetRows())
+                : limitRows();
+    }
+
+    /// The longest order by which FROM can be cut into runs that are grouped and sorted one by one.
+    List<Ordering> presortedKeys() {
+        LogicalQuery.Grouping grouping = query.grouping();
+        if (passesOn()
+                || !query.setCalls().isEmpty()
+                || (grouping != null && !query.hasPlainGroups())) return List.of();
+        List<Ordering> order = order();
+        if (order.isEmpty() && grouping != null)
+            order = List.of(Ordering.ascending(grouping.keys().getFirst()));
+        return order.stream()
+                .limit(Math.clamp(order.size() - (keepsOrder() ? 1L : 0L), 0, MAX_PRESORTED_KEYS))
+                .takeWhile(key -> dividesNoGroup(key.value()))
+                .toList();
+    }
+
+    /// Whether runs in this order give the order of the outer query.
+    boolean isOuterOrder(List<Ordering> presorted) {
+        return takesOuterOrder() && presorted.size() == order().size();
+    }
+
+    /// The binder has checked that a column in a grouped query has one value in each group.
+    private boolean dividesNoGroup(Expression key) {
+        return SlotSets.isSubset(Expressions.slots(key), query.from().slots())
+                && (query.grouping() == null || key instanceof SlotValue)
+                && query.windows().stream()
+                        .allMatch(window -> Expressions.contains(window.partition(), key));
+    }
+
+    /// A hash table of a correlated FROM clause would keep what its volatile parts gave first.
+    Goal.Passes passes() {
+        return query.isVolatile()
+                        && outer.passes() == Goal.Passes.UNKNOWN
+                        && !(query.from() instanceof Source.Stored)
+                ? Goal.Passes.JOINED
+                : outer.passes();
+    }
+
+    /// The rows that LIMIT reads, with those that OFFSET skips.
+    double limitRows() {
+        Limit.Bounds limit = query.limit();
+        return limit == null
+                ? Double.POSITIVE_INFINITY
+                : Math.max(1, count(limit.count(), Double.POSITIVE_INFINITY) + offsetRows());
+    }
+
+    double offsetRows() {
+        return query.limit() == null ? 0 : count(query.limit().offset(), 0);
+    }
+
+    private double count(Expression clause, double ifAbsent) {
+        return switch (clause) {
+            case Constant(Long rows, _) -> Math.max(0, rows.doubleValue());
+            case Constant _ -> ifAbsent;
+            case Conversion conversion -> count(conversion.operand(), ifAbsent);
+            // The plan also serves somewhat larger values, so it must not count on a single row.
+            default ->
+                    Math.max(
+                            Costs.UNKNOWN_COUNT,
+                            planner.assumptions()
+                                    .estimate(
+                                            "count",
+                                            List.of(clause),
+                                            1,
+                                            Costs.UNKNOWN_COUNT,
+                                            values ->
+                                                    values.getFirst() instanceof Long rows
+                                                            ? rows.doubleValue()
+                                                            : 0));
+        };
+    }
+}
