@@ -42,10 +42,11 @@ select count(*) from copied group by xmin;
 
 create table parted (id int, n int) partition by list (n);
 create table zero partition of parted for values in (0);
-create table other (id int, n int);
+create table other (n int, id int);
 alter table parted attach partition other default;
-with w as (insert into parted values (7, 0), (8, 1), (9, 0) returning id, xmin) insert into seen select * from w;
-with w as (update parted set n = 0 where id = 7 returning id, xmin) insert into seen select * from w;
+insert into parted values (7, 0), (8, 1), (9, 0);
+insert into seen select id, xmin from parted;
+update parted set n = 2 where id = 7;
 update other set n = n where id = 8;
 select id, parted.xmin = version from parted join seen using (id);
 
