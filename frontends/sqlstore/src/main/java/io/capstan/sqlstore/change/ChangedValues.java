@@ -62,41 +62,50 @@ final class ChangedValues {
     /// Returns why that is not possible at present. Throws if it never will be.
     Optional<String> read(CapstanClient client) {
         try {
-            Table table = client.table(keyspace);
-            wanted.forEach((name, each) -> contents.put(name, read(client, table, each)));
+            wanted.forEach((name, each) -> contents.put(name, read(client, each)));
             return Optional.empty();
         } catch (MalformedDataException damage) {
             throw SqlFeed.ended("its table is damaged or was replaced: " + damage.getMessage());
         } catch (CapstanException failure) {
             if (failure.is(ErrorCode.UNKNOWN_TABLE))
                 throw SqlFeed.ended("the large values of its last changes were dropped");
-            if (failure.refusal()
-                    .filter(refusal -> refusal.reason() == Refusal.Reason.VERSIONS_GONE)
-                    .isPresent())
-                throw CapstanException.refused(
-                        ErrorCode.FEED_BEHIND,
-                        "the large value of a change is no longer kept; start a new feed with a first scan");
-            if (failure.is(ErrorCode.PERMISSION_DENIED)) throw failure;
+            if (failure.is(ErrorCode.PERMISSION_DENIED) || failure.is(ErrorCode.FEED_BEHIND))
+                throw failure;
             return Optional.of("a large value cannot be read: " + failure.getMessage());
         }
     }
 
-    private Bytes read(CapstanClient client, Table table, Wanted each) {
+    /// Chunks never change, so the present ones serve where an online copy has left no history.
+    private Bytes read(CapstanClient client, Wanted each) {
         try (Transaction past = client.begin(TransactionOptions.READ_ONLY)) {
             past.readAt(each.time());
-            return each.value()
-                    .read(keys -> {
-                        List<Bytes> stored =
-                                keys.stream()
-                                        .map(key -> PartitionedKeys.stored(keyspace, key))
-                                        .toList();
-                        Map<Bytes, Row> rows = past.getAll(table, stored);
-                        List<@Nullable Bytes> chunks = new ArrayList<>();
-                        for (Bytes key : stored)
-                            chunks.add(rows.containsKey(key) ? rows.get(key).value() : null);
-                        return chunks;
-                    });
+            return each.value().read(keys -> chunks(past, client.table(keyspace), keys));
+        } catch (CapstanException failure) {
+            if (!lacksHistory(failure)) throw failure;
         }
+        try (Transaction now = client.begin(TransactionOptions.READ_ONLY)) {
+            return each.value().read(keys -> chunks(now, client.table(keyspace), keys));
+        } catch (MalformedDataException _) {
+            throw CapstanException.refused(
+                    ErrorCode.FEED_BEHIND,
+                    "the large value of a change is no longer kept; start a new feed with a first scan");
+        }
+    }
+
+    private static boolean lacksHistory(CapstanException failure) {
+        Refusal.Reason reason = failure.refusal().map(Refusal::reason).orElse(Refusal.Reason.NONE);
+        return failure.is(ErrorCode.TRANSACTION_CONFLICT)
+                || reason == Refusal.Reason.VERSIONS_GONE
+                || reason == Refusal.Reason.TABLE_REPLACED;
+    }
+
+    private List<@Nullable Bytes> chunks(Transaction snapshot, Table table, List<Bytes> keys) {
+        List<Bytes> stored =
+                keys.stream().map(key -> PartitionedKeys.stored(keyspace, key)).toList();
+        Map<Bytes, Row> rows = snapshot.getAll(table, stored);
+        List<@Nullable Bytes> chunks = new ArrayList<>();
+        for (Bytes key : stored) chunks.add(rows.containsKey(key) ? rows.get(key).value() : null);
+        return chunks;
     }
 
     Object get(ChunkedValue value, SqlType type) {
