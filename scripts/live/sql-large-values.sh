@@ -16,13 +16,13 @@ store_mebibytes() { du -sm "$work"/n?/store 2>/dev/null | cut -f1 | sort -n | ta
 has_first_values() { [ "$(run_sql -c 'select count(*) from parcels')" -ge $((${SESSIONS:-20} / 4 + 1)) ]; }
 space_has_returned() { [ "$(store_mebibytes)" -lt 30 ]; }
 
+victim=$(leader_of sql.capstan)
 "$JDK25/bin/java" -Xmx4g -cp "$installed/*" "$root/scripts/live/clients/LargeValuesClient.java" \
     "jdbc:${url/capstan@/}" "${SESSIONS:-20}" "${ROUNDS:-3}" 2>"$work/errors" &
 client=$! background+=" $!"
 within 300 "the first values are stored" has_first_values
-victim=$(leader_of sql.capstan)
 kill_node "$victim"
-said "killed the leader n$victim"
+said "killed n$victim, the first leader"
 wait "$client" || fail "the sessions have failed: $(head -n 20 "$work/errors")"
 start_node "$victim"
 expect 'check table parcels' ''
