@@ -28,7 +28,7 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
     /// `alone` says that no other part of the statement writes.
     private static DmlPlan bind(
             Dml statement, StatementBinder outer, WriteContext context, boolean alone) {
-        StatementBinder binder = outer.with(statement.with());
+        StatementBinder binder = outer.with(statement);
         if (statement instanceof Dml.Merge merge) MergePlan.refuseUnsupported(merge, context);
         WriteOperation operation =
                 switch (statement) {

@@ -10,6 +10,7 @@ import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.syntax.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ record DmlQueries(StatementBinder binder) {
 
     static WriteInWith bind(Statement statement, StatementBinder outer) {
         var dml = (Dml) statement;
-        var queries = new DmlQueries(outer.with(dml.with()));
+        var queries = new DmlQueries(outer.with(dml));
         queries.bindClauses(dml);
         return new Unplanned(queries.binder.columnsOf(Query.of(returning(dml))));
     }
@@ -46,6 +47,22 @@ record DmlQueries(StatementBinder binder) {
 
     static Query.Select returning(Dml dml) {
         return select(dml.returning(), tables(dml));
+    }
+
+    /// A query that names each table of WITH as often as an UPDATE or DELETE does; otherwise null.
+    static @Nullable Query withSameReads(Dml dml) {
+        if (dml.with() == null) return null;
+        List<SelectItem> items = new ArrayList<>(dml.returning());
+        Expr where;
+        if (dml instanceof Dml.Update update) {
+            where = update.where();
+            for (Dml.Assignment each : update.assignments())
+                items.add(new SelectItem(each.value(), null, each.value().position()));
+        } else if (dml instanceof Dml.Delete delete) where = delete.where();
+        else return null;
+        if (where != null) items.add(new SelectItem(where, null, where.position()));
+        return new Query(
+                dml.with(), select(items, tables(dml)), List.of(), null, null, false, List.of());
     }
 
     static FromItem excluded(Dml.Insert insert) {

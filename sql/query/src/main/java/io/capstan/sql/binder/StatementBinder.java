@@ -20,7 +20,6 @@ import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.Query;
-import io.capstan.sql.syntax.With;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Optional;
@@ -69,9 +68,12 @@ public final class StatementBinder {
                 });
     }
 
-    /// A binder for the same statement, in which the names of `clause` are visible.
-    public StatementBinder with(@Nullable With clause) {
-        return new StatementBinder(state, WithBinder.bind(state, scope, clause, null));
+    /// A binder for the same statement, in which the names of its WITH clause are visible.
+    public StatementBinder with(Dml statement) {
+        return new StatementBinder(
+                state,
+                WithBinder.bind(
+                        state, scope, statement.with(), DmlQueries.withSameReads(statement)));
     }
 
     public QueryPlan query(Query query) {

@@ -248,7 +248,10 @@ final class SubqueryBinder {
         state.ascend(1);
         WithBinder.refuseRecursion(state, mark, "within a subquery");
         LogicalQuery logical =
-                onlyExistence ? state.slots.reduceToExistence(bound.query()) : bound.query();
+                onlyExistence
+                        ? state.slots.reduceToExistence(
+                                bound.query(), state.planner.estimates().assumptions())
+                        : bound.query();
         CandidatePlan plan =
                 state.planner.plan(logical, onlyExistence ? 1 : Double.POSITIVE_INFINITY);
         return new Planned(

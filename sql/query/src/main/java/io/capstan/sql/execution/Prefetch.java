@@ -25,12 +25,19 @@ public record Prefetch(Operator input, SlotList slots, List<BatchedScan> scans, 
             // A query that stops early may need only the matches of the first row.
             private int wantedRows = demand == ALL_ROWS ? ReadAheadBatches.MAX_ROWS : 1;
             private int position;
+            private long remainingDemand = demand;
 
             @Override
             public boolean next() {
                 if (position == batch.size()) {
                     long maxBytes = Math.min(MAX_BYTES, execution.memory().freeBytes() / 16);
-                    if (!batch.read(wantedRows, maxBytes)) return false;
+                    // One row beyond the demand would make the input fetch a much larger page.
+                    int rows =
+                            remainingDemand > 0
+                                    ? (int) Math.min(wantedRows, remainingDemand)
+                                    : wantedRows;
+                    if (!batch.read(rows, maxBytes)) return false;
+                    remainingDemand -= batch.size();
                     wantedRows = Math.min(MAX_ROWS, GROWTH * wantedRows);
                     position = 0;
                     for (BatchedScan scan : scans) scan.announce(batch, execution);

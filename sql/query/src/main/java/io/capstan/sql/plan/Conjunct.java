@@ -99,8 +99,7 @@ public final class Conjunct {
             case LogicalExpression.Or or ->
                     or.operands().stream().allMatch(part -> rejectsNulls(part, nullSlots));
             case LogicalExpression.Is test ->
-                    test.expected() == null
-                            && test.negated()
+                    (test.expected() == null) == test.negated()
                             && !test.operand().type().is(SqlType.RECORD)
                             && isNull(test.operand(), nullSlots);
             case ArrayComparison any ->
@@ -115,6 +114,7 @@ public final class Conjunct {
         }
         boolean strict =
                 expression instanceof Conversion
+                        || expression instanceof LogicalExpression.Not
                         || (expression instanceof Call call && call.function().isStrict());
         return strict
                 && expression.operands().stream().anyMatch(operand -> isNull(operand, nullSlots));

@@ -32,23 +32,28 @@ import org.jspecify.annotations.Nullable;
 /// that the conditions rule out: now if they compare with constants, and otherwise when they run.
 record HierarchyPlanner(
         Planner planner, Source.Stored source, List<Conjunct> conditions, Goal goal) {
+    /// The keys of a join are fetched in batches from at most this many tables, each of which holds
+    /// them all.
+    private static final int MAX_BATCHED_TABLES = 32;
+
     List<CandidatePlan> candidates(Hierarchy root) {
-        CandidatePlan best = plan(root);
+        CandidatePlan best = plan(root, MAX_BATCHED_TABLES);
         if (goal.order().isEmpty() || !best.sorted()) return List.of(best);
         CandidatePlan inAnyOrder =
-                new HierarchyPlanner(planner, source, conditions, goal.allRows()).plan(root);
+                new HierarchyPlanner(planner, source, conditions, goal.allRows())
+                        .plan(root, MAX_BATCHED_TABLES);
         return List.of(best, inAnyOrder.withOrder(false, inAnyOrder.order()));
     }
 
-    private CandidatePlan plan(Hierarchy node) {
+    private CandidatePlan plan(Hierarchy node, int batchedTables) {
         return switch (node) {
-            case Hierarchy.Member member -> planMember(member);
-            case Hierarchy.Branch branch -> planBranch(branch);
+            case Hierarchy.Member member ->
+                    planMember(member, batchedTables > 0 ? goal : goal.with(Goal.Passes.ONE));
+            case Hierarchy.Branch branch -> planBranch(branch, batchedTables);
         };
     }
 
-    /// Keys are not fetched in batches, because those would go to every partition.
-    private CandidatePlan planMember(Hierarchy.Member member) {
+    private CandidatePlan planMember(Hierarchy.Member member, Goal wanted) {
         boolean located =
                 source.primaryKey().stream()
                         .anyMatch(column -> planner.slots().isUsed(((SlotValue) column).slot()));
@@ -58,14 +63,20 @@ record HierarchyPlanner(
                         source.alias(),
                         source.columns(),
                         source.slots());
-        return planner.estimator()
-                .within(own, () -> planner.planSource(own, conditions, goal.with(Goal.Passes.ONE)));
+        return planner.estimator().within(own, () -> planner.planSource(own, conditions, wanted));
     }
 
-    private CandidatePlan planBranch(Hierarchy.Branch branch) {
+    private CandidatePlan planBranch(Hierarchy.Branch branch, int batchedTables) {
+        BitSet children = possible(branch);
+        // A batch goes to every partition, which is wasteful if each outer row chooses its own.
+        int batchedPerChild =
+                choice(branch, value -> !Expressions.isInvariant(value)).restricts()
+                        ? 0
+                        : batchedTables / Math.max(1, children.cardinality());
         SortedMap<Integer, CandidatePlan> plans = new TreeMap<>();
-        possible(branch).stream()
-                .forEach(child -> plans.put(child, plan(branch.child().apply(child))));
+        children.stream()
+                .forEach(child ->
+                        plans.put(child, plan(branch.child().apply(child), batchedPerChild)));
         plans.values()
                 .removeIf(plan ->
                         plan.operator() instanceof AppendTables append

@@ -87,20 +87,27 @@ public record LogicalQuery(
     }
 
     /// A query that has a row exactly if this one has, and perhaps computes less.
-    LogicalQuery forExistence() {
+    LogicalQuery forExistence(Assumptions assumptions) {
         if (grouping != null || !windows.isEmpty() || !setCalls.isEmpty() || isVolatile)
             return this;
         boolean needsOneRow =
                 limit == null
                         || (Constant.NULL.equals(limit.offset())
-                                && limit.count()
-                                        instanceof Conversion(Constant(Long rows, _), _, _, _)
-                                && rows > 0);
+                                && isPositive(limit.count(), assumptions));
         return needsOneRow
                 ? new LogicalQuery(
                         from, where, null, windows, setCalls, List.of(), List.of(), null, locks,
                         null, false)
                 : this;
+    }
+
+    private static boolean isPositive(Expression count, Assumptions assumptions) {
+        if (count instanceof Conversion(Constant(Long rows, _), _, _, _)) return rows > 0;
+        return Assumptions.isFixed(count)
+                && assumptions.proves(
+                        "positive",
+                        count,
+                        execution -> count.evaluate(execution) instanceof Long rows && rows > 0);
     }
 
     /// Whether only WHERE may read an outer row, and its conditions can as well be applied last.

@@ -15,6 +15,10 @@ record QueryGoal(Planner planner, LogicalQuery query, Goal outer) {
     /// An index is asked for at most this many of the first keys of an order that it cannot give.
     private static final int MAX_PRESORTED_KEYS = 3;
 
+    /// A plan for `LIMIT $1` serves all short pages, so it must not count on stopping after fewer
+    /// rows.
+    private static final double LEAST_LIMIT_ROWS = 25;
+
     /// Whether the rows keep the order of FROM until they are sorted.
     boolean keepsOrder() {
         return query.grouping() == null && query.windows().isEmpty() && query.setCalls().isEmpty();
@@ -113,10 +117,10 @@ record QueryGoal(Planner planner, LogicalQuery query, Goal outer) {
             case Constant(Long rows, _) -> Math.max(0, rows.doubleValue());
             case Constant _ -> ifAbsent;
             case Conversion conversion -> count(conversion.operand(), ifAbsent);
-            // The plan also serves somewhat larger values, so it must not count on a single row.
+
             default ->
                     Math.max(
-                            Costs.UNKNOWN_COUNT,
+                            ifAbsent == 0 ? Costs.UNKNOWN_COUNT : LEAST_LIMIT_ROWS,
                             planner.assumptions()
                                     .estimate(
                                             "count",

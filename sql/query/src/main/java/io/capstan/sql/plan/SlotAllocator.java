@@ -68,8 +68,8 @@ public final class SlotAllocator {
     }
 
     /// The query for EXISTS. Of a single table it reads only what WHERE does, even with `SELECT *`.
-    public LogicalQuery reduceToExistence(LogicalQuery query) {
-        LogicalQuery reduced = query.forExistence();
+    public LogicalQuery reduceToExistence(LogicalQuery query, Assumptions assumptions) {
+        LogicalQuery reduced = query.forExistence(assumptions);
         if (reduced.from() instanceof Source.Stored table
                 && table.guards().isEmpty()
                 && reduced.canBeJoined()
