@@ -1,7 +1,7 @@
 # Draws the samples of soak.sh as SVG: a panel for each measure, with a line for each port or node.
 BEGIN {
     panels = split("rate heap resident files space log", measures)
-    split("steps per second;old generation of the heap without the row cache, MiB;resident memory, MiB;open files;data folder without the log, MiB;log, MiB", titles, ";")
+    split("steps per second;live heap without the row cache, MiB;resident memory, MiB;open files;data folder without the log, MiB;log, MiB", titles, ";")
     split("#0072b2 #d55e00 #009e73 #cc79a7 #e69f00", colours)
     left = 60; width = 760; height = 110; gap = 40
 }

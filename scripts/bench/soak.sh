@@ -48,24 +48,34 @@ sample() { # NODE
         echo "files n$1 ${#files[@]}"
         du -sm "$work/n$1/log" "$work/n$1" 2>/dev/null | awk -v node="n$1" '{ print NR == 1 ? "log" : "space", node, $1 }'
         awk -v node="n$1" '/^VmRSS/ { print "resident", node, $2 / 1024 }' "/proc/${pid[$1]}/status"
-        curl -s -m 5 "http://127.0.0.1:$(admin_port "${native[$1]}")/metrics" | awk -v node="n$1" '
-            /^jvm_memory_used_bytes.*((Old|Tenured) Gen|Survivor Space)/ { old += $NF }
-            /^capstan_storage_row_cache_bytes/ { cached = $NF }
-            /^capstan_replication_failovers_total/ { print "failovers", node, $NF }
-            END { if (old > cached) print "heap", node, (old - cached) / 1048576 }'
+        metric "$1" capstan_replication_failovers_total | sed "s/^/failovers n$1 /"
     } | sed "s/^/$EPOCHSECONDS /" >>"$samples"
 }
 
-# Samples these nodes until so many seconds of the run are over. Without a concurrent collection now and then, the old
-# generation would show garbage as growth. So would the row cache, which fills slowly up to its limit. Survivors count,
-# because an object takes minutes to become old.
+metric() { # NODE NAME
+    curl -s -m 5 "http://127.0.0.1:$(admin_port "${native[$1]}")/metrics" | awk -v name="$2" 'index($0, name) == 1 { print $NF }'
+}
+
+# What a concurrent collection finds alive, without the row cache, which fills slowly up to its limit. The JVM's metrics would
+# count garbage too, which stays in the old generation for as long as there is room. A full collection would stop the node.
+sample_heap() { # NODE
+    "$JDK25/bin/jcmd" "${pid[$1]}" GC.run >/dev/null
+    tail -n 10000 "$work/regions-${pid[$1]}" |
+        awk -v sample="$EPOCHSECONDS heap n$1" -v cached="$(metric "$1" capstan_storage_row_cache_bytes)" '
+            / PHASE / { live = 0 }
+            $4 ~ /^0x/ && $3 != "EDEN" { live += $6 }
+            / SUMMARY / { complete = live }
+            END { if (complete && cached != "") print sample, (complete - cached) / 1048576 }' >>"$samples"
+}
+
+# Samples these nodes until so many seconds of the run are over.
 run_until() { # SECONDS NODE...
     local n
     while ((EPOCHSECONDS - began < $1)); do
         kill -0 "$clients" 2>/dev/null || wait "$clients" || fail "the clients have ended: $(head -n 5 "$work/clients.log")"
         for n in "${@:2}"; do sample "$n"; done
-        if ((++rounds % 12 == 0)); then
-            for n in "${@:2}"; do "$JDK25/bin/jcmd" "${pid[$n]}" GC.run >/dev/null; done
+        if ((++rounds % 6 == 0)); then
+            for n in "${@:2}"; do sample_heap "$n"; done
             said "steps per second:$(grep ' rate ' "$samples" | tail -n 5 | awk '{ printf " %s %d", $3, $4 }')"
         fi
         sleep 10
@@ -73,7 +83,8 @@ run_until() { # SECONDS NODE...
 }
 
 cache=$((rows * 12 / 1048576 + 1))MiB
-node_options="${CAPSTAN_JAVA_OPTS:-} -Xms2g -Xmx2g -XX:+ExplicitGCInvokesConcurrent -XX:G1HeapWastePercent=0"
+node_options="${CAPSTAN_JAVA_OPTS:-} -Xms2g -Xmx2g -XX:+ExplicitGCInvokesConcurrent"
+node_options+=" -XX:+UseG1GC -Xlog:gc+liveness=trace:file=$work/regions-%p:none:filecount=0"
 CAPSTAN_JAVA_OPTS=$node_options begin_cluster --set "storage.row_cache=$cache" --set "storage.block_cache=$cache" \
     --set etcd.auto_compaction_revisions=10000
 machine
