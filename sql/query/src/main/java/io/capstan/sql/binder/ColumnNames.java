@@ -24,6 +24,7 @@ public final class ColumnNames {
             case Expr.ColumnRef column -> column.name();
             case Expr.Star star when !star.qualifier().isEmpty() -> star.qualifier().getLast();
             case Expr.FieldAccess access -> access.field();
+            case Expr.FunctionCall call when call.name().name().equals("xml_is_document") -> null;
             case Expr.FunctionCall call -> call.name().name();
             case Expr.Conditional conditional -> conditional.kind().name().toLowerCase(Locale.ROOT);
             case Expr.SessionValue value -> value.kind().name().toLowerCase(Locale.ROOT);
