@@ -124,7 +124,7 @@ abstract class MigrationCases {
                 CREATE UNLOGGED TABLE bad_unlogged (id int PRIMARY KEY);
                 CREATE TABLE bad_type (id int PRIMARY KEY, page xid8);
                 CREATE TABLE bad_row (id int PRIMARY KEY, body text);
-                INSERT INTO bad_row VALUES (1, repeat('x', 2000000))
+                INSERT INTO bad_row VALUES (1, repeat('x', 68000000))
                 """);
         assertThat(migrate(ExitCode.FAILED))
                 .contains(
