@@ -6,9 +6,11 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlState;
 
-/// Limits how long an open session waits for the next message, and for the rest of one. More bytes
-/// of the same message do not extend the limit.
+/// Limits how long an open session waits for the next message, and for the rest of one. A large
+/// message gets that time for each of its parts, so that it can arrive over a slow link.
 final class InputDeadline {
+    private static final int PART_BYTES = 4 << 20;
+
     private enum Wait {
         NONE,
         FOR_NEXT_MESSAGE,
@@ -18,6 +20,7 @@ final class InputDeadline {
     private final ClientConnection connection;
     private final SqlSession session;
     private Wait wait = Wait.NONE;
+    private int partsLeft;
 
     InputDeadline(ClientConnection connection, SqlSession session) {
         this.connection = connection;
@@ -25,9 +28,10 @@ final class InputDeadline {
     }
 
     /// Begins a wait, or throws if the same wait has lasted too long.
-    void awaitInput(boolean betweenMessages) {
+    void awaitInput(boolean betweenMessages, int unreadBytes) {
         Wait wanted = betweenMessages ? Wait.FOR_NEXT_MESSAGE : Wait.FOR_REST;
-        if (wait != wanted) {
+        if (wait != wanted || partsLeft != unreadBytes / PART_BYTES) {
+            partsLeft = unreadBytes / PART_BYTES;
             wait = wanted;
             connection.setDeadline(
                     betweenMessages

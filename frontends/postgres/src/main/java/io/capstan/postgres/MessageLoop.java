@@ -75,7 +75,7 @@ final class MessageLoop {
         if (!connection.isWritable()) return null;
         current = next();
         if (in.awaitsCredit()) deadline.wakeSoon();
-        else if (current == null) deadline.awaitInput(in.isBetweenMessages());
+        else if (current == null) deadline.awaitInput(in.isBetweenMessages(), in.unreadBodyBytes());
         else deadline.stop();
         if (current == null) notifications.sendIfIdle();
         else notifications.stop();

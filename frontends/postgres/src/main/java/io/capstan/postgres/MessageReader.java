@@ -100,6 +100,10 @@ final class MessageReader {
         return largeBody != null && largeBody.awaitsCredit();
     }
 
+    int unreadBodyBytes() {
+        return unreadBodyBytes;
+    }
+
     boolean isBodyLarge() {
         return largeBody != null;
     }

@@ -44,6 +44,7 @@ class PostgresSessionTest {
     private final List<String> syncs = new ArrayList<>();
     private RecordedConnection connection = new RecordedConnection(Bytes.EMPTY, 1);
     private int pieceBytes = 1;
+    private long millisPerPiece;
     private int openSessions;
 
     @Test
@@ -113,6 +114,16 @@ class PostgresSessionTest {
     }
 
     @Test
+    void aLargeMessageMayTakeMinutesButMustNotTrickle() {
+        Bytes large = query(" ".repeat(12 << 20));
+        millisPerPiece = 10_000;
+        pieceBytes = 1 << 20;
+        assertThat(run(HELLO, large, query("")).answers()).isEqualTo("R K Z 53200 Z I Z");
+        pieceBytes = 1_000;
+        assertThat(run(HELLO, large, query("")).answers()).isEqualTo("R K Z 53200 Z 08006");
+    }
+
+    @Test
     void aDefectOrAnExhaustedStackEndsOnlyTheStatement() {
         RecordedConnection client = run(HELLO, query("defect"), query("deep"), query(""));
         assertThat(client.answers()).isEqualTo("R K Z XX000 Z 54001 Z I Z");
@@ -141,6 +152,7 @@ class PostgresSessionTest {
 
     private RecordedConnection run(Bytes... input) {
         connection = new RecordedConnection(join(input), pieceBytes);
+        connection.millisPerPiece = millisPerPiece;
         SqlEngine engine =
                 (request, _) -> {
                     requests.add(request);

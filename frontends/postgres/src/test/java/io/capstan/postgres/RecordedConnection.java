@@ -41,12 +41,14 @@ final class RecordedConnection implements ClientConnection {
     final List<TraceContext> traces = new ArrayList<>();
     int creditBytes = 100_000;
     int poolSteps;
+    long millisPerPiece;
     boolean isOnLoop = true;
     boolean isClosed;
     private final ByteBuffer input;
     private final WireWriter output = new WireWriter();
     private final int pieceBytes;
     private boolean isPausing;
+    private long millisLeft = Long.MAX_VALUE;
 
     RecordedConnection(Bytes input, int pieceBytes) {
         this.pieceBytes = pieceBytes;
@@ -91,6 +93,7 @@ final class RecordedConnection implements ClientConnection {
         if (isPausing) return Bytes.EMPTY;
         byte[] piece = new byte[Math.min(pieceBytes, input.remaining())];
         input.get(piece);
+        millisLeft -= millisPerPiece;
         return Bytes.wrap(piece);
     }
 
@@ -106,7 +109,7 @@ final class RecordedConnection implements ClientConnection {
 
     @Override
     public boolean isOverdue() {
-        return false;
+        return millisLeft < 0;
     }
 
     @Override
@@ -154,7 +157,9 @@ final class RecordedConnection implements ClientConnection {
     }
 
     @Override
-    public void setDeadline(long timeoutMillis) {}
+    public void setDeadline(long timeoutMillis) {
+        millisLeft = timeoutMillis == NO_DEADLINE ? Long.MAX_VALUE : timeoutMillis;
+    }
 
     @Override
     public boolean isCancelled() {
