@@ -107,6 +107,32 @@ class LargeValuesTest {
     }
 
     @Test
+    void aCascadeComputesOnlyOneBatchOfLargeRowsAtATime() {
+        db.execute(
+                "reset all; create table u (id int references t on update cascade check (id < 9), body text, head text generated always as (left(body, 3)) stored)");
+        db.execute("insert into u select 1, repeat('x', 32 * 65536) from generate_series(1, 3)");
+        long before = db.store().uncheckedReads;
+
+        assertThat(db.outcome("update t set id = 9, body = '' where id = 1")).isEqualTo("23514");
+
+        assertThat(db.store().uncheckedReads - before).isEqualTo(32);
+        db.execute("update t set id = 8 where id = 1");
+        assertThat(db.rows("select count(*) from u where id = 8")).containsExactly("3");
+    }
+
+    @Test
+    void theCheckFinishesOneLargeRowBeforeItReadsTheNext() {
+        db.execute(
+                "reset all; create table u (body text check (body <> '')); create index on u (length(body))");
+        db.execute("insert into u select repeat('x', 32 * 65536) from generate_series(1, 9)");
+
+        assertThat(chunksReadBy("check table u"))
+                .as("for the checksum, and for all expressions")
+                .isEqualTo(2 * 9 * 32);
+        assertThat(db.rows("check table u")).isEmpty();
+    }
+
+    @Test
     void aLoadAndAConversionKeepTheValues() {
         db.execute(
                 "reset all; create table u as select i, repeat(i || 'é', 500000) body from generate_series(1, 3) i; alter table u add primary key (i)");

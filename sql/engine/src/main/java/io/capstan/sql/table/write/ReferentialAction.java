@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -63,25 +64,41 @@ record ReferentialAction(
                         List.of());
         RowRules rules = context.writes().writer(named).rules();
         RowStore rows = context.transaction().rows(link.child());
+        Function<@Nullable Object[], RowChange> change =
+                row ->
+                        new RowChange(
+                                show.apply(row),
+                                deletes
+                                        ? null
+                                        : changed(
+                                                show.apply(row),
+                                                named.definition(),
+                                                rules,
+                                                context.functions()));
         new KvCursor(rows::scan, link.childEntries(oldKey, KvCursor.MAX_PAGE_ROWS))
-                .forEachPage(entries -> {
-                    List<RowChange> changes = new ArrayList<>();
-                    for (@Nullable Object[] row :
-                            lockChildren(child.stored(), rows, entries, context))
-                        changes.add(
-                                new RowChange(
-                                        show.apply(row),
-                                        deletes
-                                                ? null
-                                                : changed(
-                                                        show.apply(row),
-                                                        named.definition(),
-                                                        rules,
-                                                        context.functions())));
-                    var _ = target.apply(changes);
-                    target.endBatch();
-                });
+                .forEachPage(entries ->
+                        apply(
+                                lockChildren(child.stored(), rows, entries, context),
+                                change,
+                                target));
         return target;
+    }
+
+    /// One page of index entries can lead to gigabytes of large values, old or generated.
+    private static void apply(
+            List<@Nullable Object[]> children,
+            Function<@Nullable Object[], RowChange> change,
+            TableChanges target) {
+        for (Iterator<@Nullable Object[]> rest = children.iterator(); rest.hasNext(); ) {
+            List<RowChange> batch = new ArrayList<>();
+            long bytes = 0;
+            while (rest.hasNext() && bytes < RowBatches.MAX_HEAP_BYTES) {
+                batch.add(change.apply(rest.next()));
+                bytes += RowBatches.heapBytes(batch.getLast().result());
+            }
+            var _ = target.apply(batch);
+        }
+        target.endBatch();
     }
 
     private TableDefinition declaringTable(SqlCatalog catalog) {

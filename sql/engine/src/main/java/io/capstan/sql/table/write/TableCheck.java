@@ -66,7 +66,7 @@ public final class TableCheck {
         pages(stored.definition().storage().id())
                 .forEachPage(page -> {
                     context.functions().checkInterrupt();
-                    checkRows(page);
+                    checkPage(page);
                     progress.accept(page.size());
                 });
         for (BoundIndex index : table.indexes())
@@ -92,13 +92,27 @@ public final class TableCheck {
                         .scan(stored.definition(), PAGE_ROWS));
     }
 
-    private void checkRows(List<KvPage.Entry> page) {
+    /// Values in chunks do not count towards a page, but each can have many index entries.
+    private void checkPage(List<KvPage.Entry> page) {
         List<KeyedRow> rows = new ArrayList<>();
+        long bytes = 0;
         for (KvPage.Entry entry : page) {
             KeyedRow row = hasWholeValues(entry) ? read(entry.key(), entry.value()) : null;
-            if (row == null) damage.unreadableRow(entry.key());
-            else rows.add(row);
+            if (row == null) {
+                damage.unreadableRow(entry.key());
+                continue;
+            }
+            rows.add(row);
+            bytes += RowBatches.heapBytes(row.values());
+            if (bytes < RowBatches.MAX_HEAP_BYTES) continue;
+            checkRows(rows);
+            rows = new ArrayList<>();
+            bytes = 0;
         }
+        if (!rows.isEmpty()) checkRows(rows);
+    }
+
+    private void checkRows(List<KeyedRow> rows) {
         rows.forEach(this::checkValues);
         checkEntries(rows);
         for (TableLink link : table.parents())
