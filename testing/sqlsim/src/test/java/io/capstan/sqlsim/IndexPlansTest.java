@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +26,24 @@ class IndexPlansTest extends SimulatedSqlCases {
             """
                     .lines()
                     .toList();
+
+    @Test
+    void aBatchFindsKeysWithAConstantPart() {
+        SqlConnection sql = connect(1);
+        run(
+                sql,
+                "create table lines (tenant int, owner int, n int, primary key (tenant, owner, n))",
+                "insert into lines select 2, g, 0 from generate_series(1, 9) g",
+                "set enable_hashjoin = off",
+                "set enable_mergejoin = off");
+        for (String rest :
+                List.of(
+                        "left join lines on tenant = 2 and owner = id where coalesce(n, 1) = 0",
+                        "where id = 0 or exists (select from lines where tenant = 2 and owner = id)")) {
+            String query = "select count(*) from (values (1), (3), (7)) v (id) " + rest;
+            assertThat(run(sql, query)).as(query).containsExactly(3L);
+        }
+    }
 
     @ParameterizedTest
     @ValueSource(

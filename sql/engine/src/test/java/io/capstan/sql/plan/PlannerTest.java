@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which plans are chosen, and how many round trips they cost.
 class PlannerTest {
@@ -87,6 +88,35 @@ class PlannerTest {
                         db.rows(
                                 "select * from (select 10 / age as n from users u join orders o on o.id = age) s where n > 10"))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(value::int)) where kind = 'number'",
+                "(case when kind = 'number' then value::int end))"
+            })
+    void anIndexThatSparesSomeRowsDoesNotExposeThem(String index) {
+        db.execute(
+                """
+                create table facts (id int primary key, kind text, value text, amount numeric);
+                insert into facts values (1, 'number', '5', 1), (0, 'word', 'secret', 1e400);
+                create view shown with (security_barrier) as
+                    select id, value::int as n, coalesce(amount, 0::float8) as f from facts
+                    where exists (select from users where users.id = facts.id offset 0)
+                """);
+        db.execute("create index on facts (" + index);
+        assertThat(db.rows("select id from shown where n = 5")).containsExactly("1");
+        assertThat(db.rows("select id from shown where f = 1")).containsExactly("1");
+    }
+
+    @Test
+    void aViewUsesAPartialIndexOnItsComputedColumn() {
+        db.execute("create index by_share on users ((10 / age)) where age > 0");
+        assertThat(
+                        plan(
+                                "select * from (select 10 / age as n from users where age > 0) s where n = 5"))
+                .contains("Index Cond: ((10 / age) = 5)");
     }
 
     @Test

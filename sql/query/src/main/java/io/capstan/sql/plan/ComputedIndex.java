@@ -2,7 +2,9 @@ package io.capstan.sql.plan;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.DateTimeLiteral;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
@@ -19,7 +21,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// An index on expressions, or with a predicate. Its expressions are bound apart from any query, so
@@ -137,6 +141,43 @@ public record ComputedIndex(Index index, List<Expression> keys, Expression predi
                                                                 .equals(
                                                                         Expressions.comparableText(
                                                                                 own))));
+    }
+
+    /// Whether an index has evaluated the expression for each row that meets the conditions. Then
+    /// it fails for none of them.
+    static boolean wasEvaluated(
+            Expression expression,
+            Source.Stored source,
+            List<Conjunct> conditions,
+            Assumptions assumptions) {
+        Expression own = withOwnNames(expression, source);
+        if (!canCompare(own, source)) return false;
+        String text = Expressions.comparableText(own);
+        Predicate<ComputedIndex> hasIt =
+                index ->
+                        alwaysEvaluates(index.predicate, text)
+                                || (index.keys.stream().anyMatch(key -> alwaysEvaluates(key, text))
+                                        && index.proof(source, conditions, assumptions)
+                                                .isPresent());
+        return (source.table().hasDescendants() && source.table() instanceof Hierarchy.Owner root)
+                ? eachMemberHas(root.hierarchy(), hasIt)
+                : allOf(source.table()).anyMatch(hasIt);
+    }
+
+    private static boolean alwaysEvaluates(Expression whole, String part) {
+        return Expressions.comparableText(whole).equals(part)
+                || ((whole instanceof Call || whole instanceof Conversion)
+                        && whole.operands().stream()
+                                .anyMatch(operand -> alwaysEvaluates(operand, part)));
+    }
+
+    private static boolean eachMemberHas(Hierarchy node, Predicate<ComputedIndex> wanted) {
+        return switch (node) {
+            case Hierarchy.Member member -> allOf(member.plain()).anyMatch(wanted);
+            case Hierarchy.Branch branch ->
+                    IntStream.range(0, branch.size())
+                            .allMatch(i -> eachMemberHas(branch.child().apply(i), wanted));
+        };
     }
 
     /// The first partition stands for all.

@@ -80,14 +80,29 @@ record ConditionMover(Planner planner, LogicalQuery query) {
             return true;
         boolean isKnown =
                 node instanceof Call
-                        || node instanceof Conversion
+                        || (node instanceof Conversion cast && !mayOverflow(cast))
                         || node instanceof ArrayComparison
                         || node instanceof LogicalExpression
                         || node instanceof Conditional.Coalesce;
         return (isKnown
                         && !ConditionOrder.mayItselfFail(node)
                         && node.operands().stream().allMatch(this::cannotFail))
-                || planner.isIndexed(node);
+                || wasEvaluatedByIndex(node);
+    }
+
+    private static boolean mayOverflow(Conversion cast) {
+        return !cast.cast().keepsValue() && cast.operand().type().is(SqlType.NUMERIC);
+    }
+
+    /// Only the table's own conditions without a subquery are sure to be tested earlier.
+    private boolean wasEvaluatedByIndex(Expression node) {
+        Source.Stored table = planner.estimator().tableOf(Expressions.slots(node).nextSetBit(0));
+        if (table == null) return false;
+        List<Conjunct> earlier =
+                query.where().stream()
+                        .filter(each -> each.isLocalTo(table) && each.subqueries().isEmpty())
+                        .toList();
+        return ComputedIndex.wasEvaluated(node, table, earlier, planner.assumptions());
     }
 
     /// Sort keys as expressions over FROM, which an index may have, and without constant ones.

@@ -37,6 +37,9 @@ record OrPlanner(
 
     private static final int MAX_ALTERNATIVES = 10_000;
 
+    /// Each alternative is matched together with at most this many conditions outside its OR.
+    private static final int MAX_OTHER_CONDITIONS = 32;
+
     /// The conditions of one alternative, alone and together with those outside its OR.
     private record Alternative(List<Conjunct> own, List<Conjunct> all) {
         boolean narrows(IndexMatch match) {
@@ -82,6 +85,7 @@ record OrPlanner(
                                 !other.equals(or)
                                         && other.expression().operands().size()
                                                 <= Costs.UNKNOWN_COUNT)
+                        .limit(MAX_OTHER_CONDITIONS)
                         .toList();
         return Disjunctions.alternatives(or.expression(), others, planner).stream()
                 .map(this::withoutRiskyValues)

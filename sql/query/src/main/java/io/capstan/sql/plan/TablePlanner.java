@@ -177,10 +177,14 @@ final class TablePlanner {
         List<Conjunct> local = Conjunct.take(outer, condition -> condition.isLocalTo(source));
         keys.residual().addAll(Conjunct.expressions(outer));
         SlotAllocator slots = planner.slots();
+        // Rows are hashed by their whole prefix, so the shards must also send its constant parts.
+        var sent = (BitSet) row.clone();
+        keys.buildKeys().forEach(key -> key.addSlotsTo(sent));
+        TableColumns keyed = planner.columnsOf(source, SlotSets.difference(source.slots(), sent));
         var batched =
                 new BatchedScan(
                         single.operator(),
-                        match.scan(table, local),
+                        match.scan(keyed, local),
                         keys,
                         slots.usedAmong(row),
                         slots.allocate(),
