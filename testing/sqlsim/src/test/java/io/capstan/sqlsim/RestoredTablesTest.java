@@ -29,6 +29,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.node.Protocols;
 import io.capstan.sim.fault.FaultKind;
+import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
 import java.time.Duration;
@@ -105,6 +106,31 @@ class RestoredTablesTest extends SimulatedSqlCases {
             assertThat(client.table("t").get(OTHER)).isEmpty();
             assertThat(client.table("t").get(KEY)).isPresent();
         });
+    }
+
+    @Test
+    void aDatabaseKeepsItsLocaleExtensionsAndRowVersions() {
+        SqlConnection outside = connect(2);
+        run(outside, "create database shop locale 'en_US.UTF-8'");
+        SqlConnection shop = inShop();
+        run(
+                shop,
+                "create extension hstore",
+                "create extension ltree",
+                "create table t (path ltree primary key, word text unique, tags hstore, body xml)",
+                "create index on t using gin (tags)",
+                "insert into t values ('x.y', 'B', 'k=>1', '<b/>'), ('x.z', 'a', 'k=>NULL', '<a/>')");
+        String query =
+                "select hashtext(t::text || xmin) from t where tags ? 'k' and word >= 'a' order by word";
+        var before = run(shop, query);
+        Manifest backup = on(process, () -> backUp(process.client()));
+        run(outside, "drop database shop");
+        with(client -> restore(client, backup));
+        assertThat(run(inShop(), query)).hasSize(2).isEqualTo(before);
+    }
+
+    private SqlConnection inShop() {
+        return on(process, () -> new SqlConnection(process, "shop", 0, false, _ -> {}));
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.capstan.sql.syntax.ColumnDefinition;
 import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,14 +46,22 @@ record NewColumns(SchemaEdit edit, int tableOid) {
     }
 
     SqlType typeOf(ColumnDefinition written) {
-        return serialType(written.type())
-                .orElseGet(() ->
-                        Collations.storable(
-                                edit,
-                                TypeResolver.resolve(
-                                        written.type(),
-                                        written.collation(),
-                                        edit.context().names())));
+        SqlType type =
+                serialType(written.type())
+                        .orElseGet(() ->
+                                Collations.storable(
+                                        edit,
+                                        TypeResolver.resolve(
+                                                written.type(),
+                                                written.collation(),
+                                                edit.context().names())));
+        // A table cannot contain its own rows, so `CREATE TABLE xml (body xml)` means the built-in
+        // type.
+        return type.relationOid() == tableOid
+                        && written.type().name().schema() == null
+                        && TypeNames.yieldsToUsers(written.type().name().name())
+                ? TypeResolver.resolve(written.type())
+                : type;
     }
 
     /// The columns of a table or view that has the result of a query.

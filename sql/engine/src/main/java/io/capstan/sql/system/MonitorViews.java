@@ -27,10 +27,29 @@ import org.jspecify.annotations.Nullable;
 
 /// The views and functions that monitors of PostgreSQL read.
 ///
-/// Capstan has no buffer pool, checkpoints, standbys or write-ahead log in PostgreSQL's sense, so
-/// what counts their work is 0. What does happen here, but is not counted, is NULL.
+/// Capstan has no checkpoints, standbys or write-ahead log in PostgreSQL's sense, so what counts
+/// their work is 0. What does happen here, but is not counted, is NULL.
 final class MonitorViews {
-    private record Counted(String database, DatabaseCounters counters) {}
+    private record Counted(String database, DatabaseCounters counters) {
+        /// NULL until it or a related counter has counted. Earlier releases had only NULL, so
+        /// queries divide by their sum without a guard.
+        @Nullable Long count(Counter counter) {
+            List<Counter> related =
+                    switch (counter) {
+                        case COMMITS, ROLLBACKS, DEADLOCKS ->
+                                List.of(Counter.COMMITS, Counter.ROLLBACKS);
+                        case INSERTED_ROWS, UPDATED_ROWS, DELETED_ROWS ->
+                                List.of(
+                                        Counter.INSERTED_ROWS,
+                                        Counter.UPDATED_ROWS,
+                                        Counter.DELETED_ROWS);
+                        default -> List.of(counter);
+                    };
+            return related.stream().anyMatch(each -> counters.get(each) != 0)
+                    ? counters.get(counter)
+                    : null;
+        }
+    }
 
     private MonitorViews() {}
 
@@ -88,7 +107,7 @@ final class MonitorViews {
                                                 .count())
                         .column("xact_commit", INT8, count(Counter.COMMITS))
                         .column("xact_rollback", INT8, count(Counter.ROLLBACKS))
-                        .zeros(INT8, "blks_read", "blks_hit")
+                        .nulls(INT8, "blks_read", "blks_hit")
                         .column("tup_returned", INT8, count(Counter.SELECTED_ROWS))
                         .column("tup_fetched", INT8, count(Counter.SELECTED_ROWS))
                         .column("tup_inserted", INT8, count(Counter.INSERTED_ROWS))
@@ -100,19 +119,22 @@ final class MonitorViews {
                         .column("deadlocks", INT8, count(Counter.DEADLOCKS))
                         .nulls(INT8, "checksum_failures")
                         .nulls(TIMESTAMPTZ, "checksum_last_failure")
-                        .zeros(FLOAT8, "blk_read_time", "blk_write_time")
+                        .nulls(FLOAT8, "blk_read_time", "blk_write_time")
                         .nulls(FLOAT8, "session_time")
                         .column(
                                 "active_time",
                                 FLOAT8,
-                                row -> (double) row.counters().get(Counter.ACTIVE_MICROS) / 1000)
+                                row -> {
+                                    Long micros = row.count(Counter.ACTIVE_MICROS);
+                                    return micros == null ? null : micros.doubleValue() / 1000;
+                                })
                         .nulls(FLOAT8, "idle_in_transaction_time")
                         .column("sessions", INT8, count(Counter.SESSIONS))
                         .nulls(INT8, "sessions_abandoned", "sessions_fatal", "sessions_killed"));
     }
 
     private static Function<Counted, @Nullable Object> count(Counter counter) {
-        return row -> row.counters().get(counter);
+        return row -> row.count(counter);
     }
 
     private static SystemTable<?> conflicts() {

@@ -46,6 +46,12 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
     }
 
     static Optional<TypeInfo> find(CatalogObjects objects, @Nullable String schema, String name) {
+        if (schema == null && TypeNames.yieldsToUsers(name))
+            return objects.session()
+                    .names()
+                    .typeBeforeBuiltIns(name)
+                    .or(() -> TypeNames.find(name))
+                    .map(type -> new TypeInfo(objects, type));
         return (schema == null ? objects.session().searchPath() : List.of(schema))
                 .stream()
                         .flatMap(each -> inSchema(objects, each, name).stream())
@@ -87,7 +93,7 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
     }
 
     boolean isVisible() {
-        return type.userType() == null
+        return (type.userType() == null && !type.kind().isLaterBuiltIn())
                 || find(objects, null, type.scalar().name())
                         .filter(found -> found.type.oid() == type.scalar().oid())
                         .isPresent();

@@ -322,8 +322,7 @@ public final class CatalogNamespace implements Namespace {
     public Optional<SqlType> typeBeforeBuiltIns(String name) {
         if (!isForStoredText
                 && !searchPath.contains(SYSTEM_SCHEMA)
-                && TypeNames.find(name).filter(type -> type.kind().isLaterBuiltIn()).isPresent())
-            return type(null, name).filter(type -> type.relationOid() == 0);
+                && TypeNames.yieldsToUsers(name)) return type(null, name);
         if (isForStoredText || searchPath.indexOf(SYSTEM_SCHEMA) <= 0) return Optional.empty();
         return visible.beforeBuiltIns().searchPath().stream()
                 .flatMap(schema -> type(schema, name).stream())

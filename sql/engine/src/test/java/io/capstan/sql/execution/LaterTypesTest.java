@@ -35,6 +35,21 @@ final class LaterTypesTest {
     }
 
     @Test
+    void theRowTypeOfATableKeepsTheNameXml() {
+        db.execute("create table xml (n int, body xml); insert into xml values (1, '<a/>')");
+        db.execute("create function every_row() returns setof xml language sql as 'table xml'");
+        db.execute(
+                "create view v as select (n, body)::xml as whole, '<b/>'::pg_catalog.xml from every_row()");
+        assertThat(db.connect().rows("table v")).containsExactly("(1,<a/>)|<b/>");
+        assertThat(
+                        db.rows(
+                                "select pg_typeof(x) = 'xml'::regtype, pg_typeof(array[x]) = to_regtype('xml[]'), pg_typeof(body) = 'pg_catalog.xml'::regtype from xml x"))
+                .containsExactly("t|t|t");
+        db.execute("set search_path = pg_catalog, public");
+        assertThat(db.rows("select '<a/>'::xml, 'xml'::regtype::oid")).containsExactly("<a/>|142");
+    }
+
+    @Test
     void aUsersTypeKeepsTheNameXml() {
         db.execute(
                 "create domain xml as text; create table t (a xml default '<'::xml); insert into t default values");

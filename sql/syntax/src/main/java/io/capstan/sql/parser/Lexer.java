@@ -68,7 +68,10 @@ final class Lexer {
                 int quote = source.index();
                 var _ = QuotedText.escapeString(source, quote);
                 if (source.since(quote).contains("\\")) {
-                    result.append(text, copied, quote).append(" E");
+                    // Apart from its quote, the N of N'...' must be spelled NCHAR.
+                    boolean isNational =
+                            quote == start + 1 && "nN".indexOf(text.charAt(start)) >= 0;
+                    result.append(text, copied, quote).append(isNational ? "CHAR E" : " E");
                     copied = quote;
                 }
                 skipBlanksAndComments();

@@ -218,11 +218,13 @@ public final class TextFormat {
         if (name.equals("-") && kind != TypeKind.REGOPER) return 0;
         if (name.matches("\\d+")) return Integers.parseOid(name);
         if (kind != TypeKind.REGTYPE) return context.objectId(kind, name);
+        SqlType builtIn;
         try {
-            return TypeNames.parse(name).oid();
+            builtIn = TypeNames.parse(name);
         } catch (SqlException _) {
             return context.objectId(kind, name);
         }
+        return builtIn.kind().isLaterBuiltIn() ? context.objectId(kind, name) : builtIn.oid();
     }
 
     static SqlException invalid(SqlType type, String text) {

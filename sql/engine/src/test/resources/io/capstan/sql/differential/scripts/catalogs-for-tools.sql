@@ -52,5 +52,6 @@ create or replace procedural language plpgsql;
 set escape_string_warning = off;
 set standard_conforming_strings = off;
 create view escaped as select 'it\'s\n' a, text'\\' b, E'\\' c, $$\n$$ d, /* ' */ 'x''\101' "\", '\\001'::bytea;
+select N'a\\b' a, case when true then'\\' end b;
 set standard_conforming_strings = on;
 select *, '\n' from escaped;
