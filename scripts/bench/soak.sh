@@ -84,7 +84,7 @@ run_until() { # SECONDS NODE...
 
 cache=$((rows * 12 / 1048576 + 1))MiB
 node_options="${CAPSTAN_JAVA_OPTS:-} -Xms2g -Xmx2g -XX:+ExplicitGCInvokesConcurrent"
-node_options+=" -XX:+UseG1GC -Xlog:gc+liveness=trace:file=$work/regions-%p:none:filecount=0"
+node_options+=" -Xlog:gc+liveness=trace:file=$work/regions-%p:none:filecount=0"
 CAPSTAN_JAVA_OPTS=$node_options begin_cluster --set "storage.row_cache=$cache" --set "storage.block_cache=$cache" \
     --set etcd.auto_compaction_revisions=10000
 machine
