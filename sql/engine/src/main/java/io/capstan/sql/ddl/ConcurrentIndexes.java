@@ -132,11 +132,13 @@ public final class ConcurrentIndexes {
                             TableIndex found = stillBuilding(built);
                             if (found.index().isValid()) return false;
                             OnlineSteps.requireNoEarlierWriters(context, found.table());
-                            transaction.lockExplicitly(
-                                    List.of(found.table()),
-                                    TableLockMode.SHARE_UPDATE_EXCLUSIVE,
-                                    true);
-                            transaction.dependOn(found.table());
+                            transaction
+                                    .protection()
+                                    .lockExplicitly(
+                                            List.of(found.table()),
+                                            TableLockMode.SHARE_UPDATE_EXCLUSIVE,
+                                            true);
+                            transaction.protection().dependOn(found.table());
                             session.access()
                                     .runAsOwnerOf(
                                             found.table().oid(),

@@ -187,7 +187,7 @@ final class SchemaEdit {
         TableDefinition old = table(changed.oid());
         OnlineSteps.requireNoEarlierWriters(context, old);
         change.keepWriters(old);
-        context.transaction().dependOn(old);
+        context.transaction().protection().dependOn(old);
         put(changed);
     }
 

@@ -111,7 +111,8 @@ public final class CopyIn {
                                         .toList()));
         this.options = options(copy.options(), true, columns);
         wanted = copy.where() == null ? _ -> true : condition(copy.where());
-        if (relation instanceof TableDefinition table) context.transaction().dependOn(table);
+        if (relation instanceof TableDefinition table)
+            context.transaction().protection().dependOn(table);
         context.transaction().verifyCatalog();
     }
 

@@ -28,7 +28,7 @@ record CopyCommands(EngineSession session) {
     StatementResult copyIn(Command.CopyFrom copy) {
         session.context().requireReadWrite("COPY FROM");
         session.context().allowStaging();
-        session.context().transaction().protectTables();
+        session.context().transaction().protection().protectTables();
         requireOneEncoding(copy.options());
         var load = new CopyIn(copy, session.context());
         session.context().forbidRepetition();

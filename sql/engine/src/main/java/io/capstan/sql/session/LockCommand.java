@@ -31,6 +31,7 @@ record LockCommand(SessionContext context, Command.Lock lock) {
                     if (!below.storage().isTemporary()) relations.putIfAbsent(below.oid(), below);
         }
         context.transaction()
+                .protection()
                 .lockExplicitly(List.copyOf(relations.values()), lock.mode(), lock.waits());
     }
 

@@ -109,7 +109,7 @@ final class LockedRows {
         Cursor rows = lazy.open(execution, 1);
         RowCursor values =
                 () -> {
-                    if (!transaction.continueQuery(rows::next)) return null;
+                    if (!transaction.verifier().continueQuery(rows::next)) return null;
                     demand--;
                     return Expressions.evaluate(plan.subplan().outputs(), execution);
                 };
@@ -173,8 +173,8 @@ final class LockedRows {
             for (TableDefinition table : definitions()) {
                 List<Bytes> its = keys.get(table.oid());
                 if (its == null) continue;
-                transaction.dependOnLocks(table);
-                movesByTable.put(table.oid(), transaction.watchMoves(table, its));
+                transaction.protection().dependOnLocks(table);
+                movesByTable.put(table.oid(), transaction.rowLocks().watchMoves(table, its));
             }
         }
 

@@ -17,6 +17,7 @@ import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.table.transaction.Savepoint;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.DeferredChecks;
 import io.capstan.sql.type.SqlType;
@@ -81,7 +82,7 @@ final class NestedStatements {
         boolean isOuterReading = !context.view().needsNoSnapshot();
         Runnable resume =
                 wantsSnapshot && isOuterReading
-                        ? context.transaction().holdSnapshot(context.view()).orElse(null)
+                        ? context.transaction().nested().holdSnapshot(context.view()).orElse(null)
                         : null;
         try {
             held.write();
@@ -100,7 +101,7 @@ final class NestedStatements {
             long maxRows,
             @Nullable List<@Nullable Object[]> rows) {
         Statement syntax = statement.syntax();
-        context.transaction().beginNestedStatement();
+        context.transaction().nested().beginNestedStatement();
         if (syntax instanceof Query || syntax instanceof Dml)
             return repeat(statement, frame, maxRows, rows);
         RoutineSession.Outcome outcome =
@@ -118,7 +119,7 @@ final class NestedStatements {
             @Nullable List<@Nullable Object[]> rows) {
         TransactionState state = context.state();
         SqlTransaction transaction = context.transaction();
-        SqlTransaction.Savepoint before = transaction.stateNow();
+        Savepoint before = transaction.stateNow();
         DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
         long cursors = state.cursors().savepoint();
         int notices = context.routineNotices().position();
@@ -143,8 +144,8 @@ final class NestedStatements {
                 context.routineNotices().rewind(notices);
                 if (outdated == null) transaction.rollbackTo(before);
                 else if (context.view().needsNoSnapshot()) transaction.recover(before);
-                else if (!transaction.tolerateNewerCatalog(before)) throw outdated;
-                transaction.beginNestedStatement();
+                else if (!transaction.nested().tolerateNewerCatalog(before)) throw outdated;
+                transaction.nested().beginNestedStatement();
             }
         } finally {
             context.endRepeatablePart(wasRepeatable);
@@ -167,9 +168,9 @@ final class NestedStatements {
             return attempt(statement, frame, maxRows, rows);
         } catch (SqlException error) {
             if (error.state().code().startsWith("42"))
-                context.transaction().verifyCatalogAfter(error);
+                context.transaction().verifier().verifyCatalogAfter(error);
             if (error.state().isConstraintViolation())
-                context.transaction().requireLockedTablesUnchanged();
+                context.transaction().rowLocks().requireLockedTablesUnchanged();
             throw error;
         }
     }

@@ -150,7 +150,7 @@ final class PlannedStatement implements PreparedStatement {
             plan =
                     planning(() -> {
                         lastPlan().rowPlan().ifPresent(RowPlan::announceTables);
-                        context.transaction().verifyCatalogOnce();
+                        context.transaction().verifier().verifyCatalogOnce();
                         return currentPlan();
                     });
         }

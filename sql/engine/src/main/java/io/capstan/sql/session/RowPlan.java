@@ -392,7 +392,7 @@ final class RowPlan implements Plan {
                         : plan.execute(execution);
         bound.modifications().runLate(execution);
         context.writes().finish();
-        context.transaction().verifyWrittenTables(affected.count() > 0);
+        context.transaction().verifier().verifyWrittenTables(affected.count() > 0);
         String command = plan.command().equals("INSERT") ? "INSERT 0" : plan.command();
         StatementResult result =
                 StatementResult.of(command + " " + affected.count(), affected.returned());

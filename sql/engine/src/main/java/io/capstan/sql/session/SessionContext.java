@@ -345,7 +345,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     /// A routine that has been replaced must not run, because not all its effects can be undone.
     void verifyCatalogForRoutines() {
         transaction().local().announce(true);
-        if (!catalogVerifiedForRoutines) transaction().verifyCatalogVersion();
+        if (!catalogVerifiedForRoutines) transaction().verifier().verifyCatalogVersion();
         catalogVerifiedForRoutines = true;
     }
 

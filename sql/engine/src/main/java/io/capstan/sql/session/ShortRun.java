@@ -59,7 +59,7 @@ final class ShortRun {
             throw Suspension.NEEDS_THREAD;
         if (passes == 1)
             optimistic = commits() && plan.onlyWrites() && session.offers().mayBeOptimistic();
-        if (optimistic) begun.transaction().beOptimistic(plan.onlyInserts());
+        if (optimistic) begun.transaction().rowLocks().beOptimistic(plan.onlyInserts());
         StatementResult rows = plan.run(parameters);
         rows.bufferAll(MAX_RESULT_BYTES);
         if (rows.bufferedBytes() > MAX_RESULT_BYTES
@@ -82,7 +82,7 @@ final class ShortRun {
         if (result != null) return resumeCommit(result);
         runner.rewind(begun);
         // An error may be due to a row whose holder is about to change it.
-        if (!begun.transaction().stopBeingOptimistic()) throw new StatementRestart();
+        if (!begun.transaction().rowLocks().stopBeingOptimistic()) throw new StatementRestart();
         return statement.attempt(parameters, begun.mode());
     }
 

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.statistics.DatabaseCounters;
+import io.capstan.sql.table.transaction.Savepoint;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.DeferredChecks;
 import java.util.List;
@@ -50,7 +51,7 @@ final class StatementRunner {
             DeferredChecks.Savepoint checks,
             long cursors,
             SqlTransaction transaction,
-            SqlTransaction.Savepoint before) {}
+            Savepoint before) {}
 
     private final SessionContext context;
     private final TransactionState state;
@@ -84,7 +85,7 @@ final class StatementRunner {
         state.advisoryLocks().beginStatement();
         SqlTransaction transaction = state.start(mode);
         transaction.levels().beginStatement();
-        SqlTransaction.Savepoint before = transaction.beginStatement(state.isInBlock());
+        Savepoint before = transaction.beginStatement(state.isInBlock());
         context.beginAttempt(true);
         return new Begun(mode, first, checks, cursors, transaction, before);
     }
@@ -138,7 +139,7 @@ final class StatementRunner {
     private <T> T repeat(Begun begun, Supplier<T> statement) {
         boolean first = begun.first();
         SqlTransaction transaction = begun.transaction();
-        SqlTransaction.Savepoint before = begun.before();
+        Savepoint before = begun.before();
         boolean wasStale = false;
         for (int attempt = 1, restarts = 0; ; ) {
             if (attempt > 1 || restarts > 0) {
@@ -195,15 +196,15 @@ final class StatementRunner {
         } catch (SqlException error) {
             context.deadline().requireThread();
             if (context.isRepeatable() && error.state() != SqlState.QUERY_CANCELED)
-                transaction.verifyCatalogAfter(error);
-            if (error.state().isConstraintViolation()) transaction.requireLockedTablesUnchanged();
+                transaction.verifier().verifyCatalogAfter(error);
+            if (error.state().isConstraintViolation())
+                transaction.rowLocks().requireLockedTablesUnchanged();
             context.access().hideValuesIn(error);
             throw error;
         }
     }
 
-    private void recover(
-            SqlTransaction transaction, SqlTransaction.Savepoint before, boolean first) {
+    private void recover(SqlTransaction transaction, Savepoint before, boolean first) {
         try {
             List<String> covered = transaction.readableKeyspaces();
             transaction.recover(before);

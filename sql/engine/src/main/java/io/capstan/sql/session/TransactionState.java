@@ -11,6 +11,7 @@ import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.Savepoint;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.TableLocks;
 import io.capstan.sql.table.write.DeferredChecks;
@@ -30,7 +31,7 @@ final class TransactionState {
 
     private record NamedSavepoint(
             String name,
-            SqlTransaction.Savepoint data,
+            Savepoint data,
             DeferredChecks.Savepoint checks,
             long cursors,
             Settings.Snapshot settings) {}
@@ -206,7 +207,7 @@ final class TransactionState {
                                                 && database.reads().hint() != null
                                         ? database.reads().hint()
                                         : settings.parsed().level());
-        if (mode == StatementRunner.Mode.ONE_OF_SEVERAL) started.protectTables();
+        if (mode == StatementRunner.Mode.ONE_OF_SEVERAL) started.protection().protectTables();
         noteDump(started);
         return started;
     }

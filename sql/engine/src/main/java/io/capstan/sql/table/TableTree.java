@@ -147,7 +147,7 @@ public final class TableTree {
 
         @Override
         public void prepareToLock() {
-            ((TableContext) context).transaction().dependOnLocks(root.definition());
+            ((TableContext) context).transaction().protection().dependOnLocks(root.definition());
         }
 
         @Override

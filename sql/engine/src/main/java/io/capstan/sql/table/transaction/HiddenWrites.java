@@ -29,8 +29,9 @@ public final class HiddenWrites {
     /// Returns false if the store cannot stage. A change of the table shows now, not after all
     /// rows.
     public boolean add(Map<Bytes, @Nullable Bytes> values) {
-        if (!values.isEmpty()) transaction.dependOnKey(table, values.keySet().iterator().next());
-        transaction.verifyWrittenTables(true);
+        if (!values.isEmpty())
+            transaction.protection().dependOnKey(table, values.keySet().iterator().next());
+        transaction.verifier().verifyWrittenTables(true);
         return staging.stageHidden(keyspace, values);
     }
 

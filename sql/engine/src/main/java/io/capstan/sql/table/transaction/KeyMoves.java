@@ -39,7 +39,9 @@ record KeyMoves(SqlTransaction transaction, TableDefinition table) {
                         .computeSeparately(separate -> separate.getAll(keyspace(), markers));
         return newest.stream().anyMatch(Objects::nonNull)
                 && !newest.equals(
-                        transaction.read(table, store -> store.getAll(keyspace(), markers)));
+                        transaction
+                                .verifier()
+                                .read(table, store -> store.getAll(keyspace(), markers)));
     }
 
     /// Tells later statements whether one of these keys may have moved since the present snapshot.
@@ -47,7 +49,7 @@ record KeyMoves(SqlTransaction transaction, TableDefinition table) {
         if (mayBeOutOfReach()) return _ -> true;
         List<Bytes> markers = keys.stream().map(KeyMoves::marker).distinct().toList();
         List<@Nullable Bytes> before =
-                transaction.read(table, store -> store.getAll(keyspace(), markers));
+                transaction.verifier().read(table, store -> store.getAll(keyspace(), markers));
         return key -> {
             Bytes newest =
                     transaction

@@ -62,8 +62,9 @@ public final class LargeObjects {
     public Optional<LargeObject> find(long oid) {
         return decode(
                 oid,
-                transaction.<@Nullable Bytes>read(
-                        store -> store.get(keyspace, LargeObject.key(oid))));
+                transaction
+                        .verifier()
+                        .<@Nullable Bytes>read(store -> store.get(keyspace, LargeObject.key(oid))));
     }
 
     /// Outside the transaction.
@@ -75,7 +76,7 @@ public final class LargeObjects {
 
     /// In the order of their oids.
     public void forEach(Consumer<LargeObject> action) {
-        forEach(scan -> transaction.read(store -> store.scan(scan)), keyspace, action);
+        forEach(scan -> transaction.verifier().read(store -> store.scan(scan)), keyspace, action);
     }
 
     /// The same for another database, outside the transaction.
@@ -105,7 +106,7 @@ public final class LargeObjects {
 
     public Optional<LargeObject> lockIfPresent(long oid) {
         if (locked.isEmpty()) database.store().require(Feature.LARGE_VALUES, "a large object");
-        transaction.verifyCatalogOnce();
+        transaction.verifier().verifyCatalogOnce();
         Bytes row =
                 transaction
                         .storeForOtherWrites()

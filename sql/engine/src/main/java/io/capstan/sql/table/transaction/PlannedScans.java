@@ -17,15 +17,18 @@ record PlannedScans(TransactionalRows rows, Bytes rowPrefix) implements ScanSour
     public KvPage scan(KvScan scan) {
         SqlTransaction transaction = rows.transaction();
         // A write of many rows would too often find one of them changed at its commit.
-        if (transaction.skippedLocks().isOptimistic() && !transaction.stopBeingOptimistic())
-            throw Suspension.NEEDS_THREAD;
+        if (transaction.skippedLocks().isOptimistic()
+                && !transaction.rowLocks().stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;
         return transaction
                 .reads()
                 .page(
                         scan,
                         () ->
-                                transaction.read(
-                                        rows.table(), store -> store.readPage(scan, rowPrefix)));
+                                transaction
+                                        .verifier()
+                                        .read(
+                                                rows.table(),
+                                                store -> store.readPage(scan, rowPrefix)));
     }
 
     @Override

@@ -42,7 +42,7 @@ public final class QuorumWrites {
         HeldWrite earlier = held == null ? row : held;
         if (hasOtherWrites
                 || transaction.writesOrLocks()
-                || transaction.holdsAvailableRows()
+                || transaction.pending.holdsAvailableRows()
                 || !earlier.keyspace().equals(row.keyspace())
                 || !earlier.key().equals(row.key())) throw HeldWrite.refusalOfMore(row.table());
         held = new HeldWrite(earlier.table(), row.key(), earlier.stored(), row.value());

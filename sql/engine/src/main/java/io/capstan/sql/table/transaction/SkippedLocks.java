@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The row locks that an [optimistic][SqlTransaction#beOptimistic] statement has left to its
-/// commit.
+/// The row locks that an [optimistic][RowLocker#beOptimistic] statement has left to its commit.
 final class SkippedLocks {
     private record Absent(String keyspace, Bytes key) {}
 

@@ -68,8 +68,10 @@ public record StoredSettings(@Nullable String database) {
 
     public List<Entry> read(SqlTransaction transaction) {
         return decode(
-                transaction.<@Nullable Bytes>read(
-                        store -> store.get(keyspace(), StorageKeys.SETTINGS)));
+                transaction
+                        .verifier()
+                        .<@Nullable Bytes>read(
+                                store -> store.get(keyspace(), StorageKeys.SETTINGS)));
     }
 
     public void change(SqlTransaction transaction, Consumer<List<Entry>> edit) {

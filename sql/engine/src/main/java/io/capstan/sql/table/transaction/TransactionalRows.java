@@ -29,7 +29,11 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
         if (keys.isEmpty()) return new ArrayList<>();
         return transaction
                 .reads()
-                .get(keyspace(), keys, null, rest -> transaction.getAll(table, rest, Bytes.EMPTY));
+                .get(
+                        keyspace(),
+                        keys,
+                        null,
+                        rest -> transaction.verifier().getAll(table, rest, Bytes.EMPTY));
     }
 
     @Override
@@ -37,7 +41,11 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
         if (keys.isEmpty()) return new ArrayList<>();
         return transaction
                 .reads()
-                .get(keyspace(), keys, null, rest -> transaction.getAll(table, rest, rowPrefix()));
+                .get(
+                        keyspace(),
+                        keys,
+                        null,
+                        rest -> transaction.verifier().getAll(table, rest, rowPrefix()));
     }
 
     @Override
@@ -56,7 +64,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public KvPage scan(KvScan scan) {
-        return transaction.read(table, store -> store.scan(scan));
+        return transaction.verifier().read(table, store -> store.scan(scan));
     }
 
     @Override
@@ -66,19 +74,19 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public KvPendingPart startScan(RowsToRead.Part part) {
-        return transaction.read(table, store -> store.startScan(keyspace(), part));
+        return transaction.verifier().read(table, store -> store.startScan(keyspace(), part));
     }
 
     @Override
     public KvPage scanVerified(KvScan scan) {
         transaction.schema().relyOnAbsence(scan.from());
-        return transaction.read(table, store -> store.scanVerified(scan));
+        return transaction.verifier().read(table, store -> store.scanVerified(scan));
     }
 
     @Override
     public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
         // A row that was read cannot move the snapshot, so its lock fails if it has changed.
-        if (transaction.hasFixedSnapshot()
+        if (transaction.rowLocks().hasFixedSnapshot()
                 && modeOf(lock) != KvTransaction.LockMode.KEY_SHARED
                 && areRows(keys)) {
             prepareToLock();
@@ -92,7 +100,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
         if (keys.isEmpty() || !transaction.skippedLocks().assumesAbsence())
             return lockNewest(keys, RowLock.FOR_WRITE);
         prepareToLock();
-        transaction.dependOnKey(table, keys.getFirst());
+        transaction.protection().dependOnKey(table, keys.getFirst());
         return transaction.skippedLocks().assumeAbsent(keyspace(), keys);
     }
 
@@ -110,7 +118,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     @Override
     public boolean locksWithoutRisk(Bytes key, RowLock lock) {
         prepareToLock();
-        transaction.dependOnKey(table, key);
+        transaction.protection().dependOnKey(table, key);
         var tried = new RowLock(true, lock.concernsKey(), RowLock.WaitPolicy.NOWAIT);
         return transaction
                         .reads()
@@ -120,8 +128,12 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
                                 tried,
                                 _ ->
                                         Collections.<@Nullable Bytes>singletonList(
-                                                transaction.locksWithoutRisk(
-                                                                keyspace(), key, modeOf(lock))
+                                                transaction
+                                                                .rowLocks()
+                                                                .locksWithoutRisk(
+                                                                        keyspace(),
+                                                                        key,
+                                                                        modeOf(lock))
                                                         ? Bytes.EMPTY
                                                         : null))
                         .getFirst()
@@ -130,43 +142,50 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public void undoLock(List<Bytes> keys) {
-        transaction.undoLocks(keyspace(), keys);
+        transaction.rowLocks().undoLocks(keyspace(), keys);
     }
 
     @Override
     public void requireSameTable() {
-        transaction.requireLockedTablesUnchanged();
+        transaction.rowLocks().requireLockedTablesUnchanged();
     }
 
     /// A rewrite moves the rows to keys that the locks do not cover.
     @Override
     public void prepareToLock() {
-        transaction.dependOnLocks(table);
+        transaction.protection().dependOnLocks(table);
     }
 
     private List<@Nullable Bytes> acquire(List<Bytes> keys, RowLock lock) {
         prepareToLock();
-        if (!keys.isEmpty()) transaction.dependOnKey(table, keys.getFirst());
+        if (!keys.isEmpty()) transaction.protection().dependOnKey(table, keys.getFirst());
         KvTransaction.LockMode mode = modeOf(lock);
         // No commit would wait for those who keep a key, so this lock cannot be skipped.
-        if (lock.concernsKey() && !transaction.stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;
+        if (lock.concernsKey() && !transaction.rowLocks().stopBeingOptimistic())
+            throw Suspension.NEEDS_THREAD;
         if (lock.waitPolicy() == RowLock.WaitPolicy.WAIT && !keys.isEmpty()) {
             if (lock.exclusive() && transaction.skippedLocks().skipsLock())
                 return transaction.skippedLocks().readUnlocked(getAll(keys));
             // Its commit would wait for the row while it holds this later lock, as that of a new
             // parent.
-            if (transaction.skippedLocks().hasUnlockedRow() && !transaction.stopBeingOptimistic())
-                throw Suspension.NEEDS_THREAD;
+            if (transaction.skippedLocks().hasUnlockedRow()
+                    && !transaction.rowLocks().stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;
             return transaction
                     .reads()
-                    .get(keyspace(), keys, lock, rest -> transaction.lockAll(table, rest, mode));
+                    .get(
+                            keyspace(),
+                            keys,
+                            lock,
+                            rest -> transaction.rowLocks().lockAll(table, rest, mode));
         }
         List<@Nullable Bytes> values = new ArrayList<>();
         for (Bytes key : keys) {
             try {
                 values.add(
-                        transaction.<@Nullable Bytes>lock(
-                                table, store -> store.lockNoWait(keyspace(), key, mode)));
+                        transaction
+                                .rowLocks()
+                                .<@Nullable Bytes>lock(
+                                        table, store -> store.lockNoWait(keyspace(), key, mode)));
                 if (values.getLast() == null && lock.waitPolicy() == RowLock.WaitPolicy.SKIP_LOCKED)
                     undoLock(List.of(key));
             } catch (KvException failure) {
@@ -196,6 +215,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     @Override
     public void announceRemoval(List<Bytes> keys) {
         transaction
+                .protection()
                 .openRemovals(table, true)
                 .ifPresent(removals -> {
                     var _ =
@@ -209,7 +229,9 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     public BitSet areTaken(List<Bytes> keys) {
         BitSet taken = RowStore.super.areTaken(keys);
         OpenRemovals removals =
-                taken.isEmpty() ? null : transaction.openRemovals(table, false).orElse(null);
+                taken.isEmpty()
+                        ? null
+                        : transaction.protection().openRemovals(table, false).orElse(null);
         if (removals == null) return taken;
         Iterator<@Nullable Bytes> values =
                 removals.valuesAfterwards(keyspace(), taken.stream().mapToObj(keys::get).toList())
@@ -220,7 +242,8 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public void write(Map<Bytes, @Nullable Bytes> values) {
-        if (!values.isEmpty()) transaction.dependOnKey(table, values.keySet().iterator().next());
+        if (!values.isEmpty())
+            transaction.protection().dependOnKey(table, values.keySet().iterator().next());
         values.forEach((key, value) -> {
             if (value == null) transaction.store().delete(keyspace(), key);
             else transaction.store().put(keyspace(), key, value);

@@ -93,7 +93,8 @@ final class ChosenTriggers {
                             operation, new RowChange(change.before(), loaded), List.of(), context);
             if (result == null) {
                 // No commit verifies a row that is not written, so it must have been locked.
-                if (!context.transaction().stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;
+                if (!context.transaction().rowLocks().stopBeingOptimistic())
+                    throw Suspension.NEEDS_THREAD;
                 return false;
             }
             if (after == null || loaded == null) continue;

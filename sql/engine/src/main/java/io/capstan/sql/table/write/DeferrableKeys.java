@@ -62,7 +62,7 @@ public final class DeferrableKeys {
             context.transaction().advanceSnapshot();
         }
         if (owners(link, key, rows::scanVerified, context).size() <= 1) return;
-        context.transaction().confirmLocks(link.child());
+        context.transaction().rowLocks().confirmLocks(link.child());
         var errors =
                 new ConstraintErrors(context.writable(link.child()).stored(), context.functions());
         throw errors.duplicate(

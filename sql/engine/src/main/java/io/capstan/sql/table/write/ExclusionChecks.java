@@ -96,7 +96,7 @@ public final class ExclusionChecks {
         }
         Exclusion.Member other = firstConflict(member, rows()::scanVerified);
         if (other == null) return;
-        context.transaction().confirmLocks(table.definition());
+        context.transaction().rowLocks().confirmLocks(table.definition());
         throw violation(
                 "conflicting key value violates exclusion constraint \"%s\"",
                 member, "existing key", other);

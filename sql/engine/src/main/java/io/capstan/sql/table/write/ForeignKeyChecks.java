@@ -168,8 +168,8 @@ final class ForeignKeyChecks {
     }
 
     private void add(TableLink link, KeyCheck.Cause cause, @Nullable Object[] key) {
-        context.transaction().dependOnLocks(link.parent());
-        context.transaction().dependOnLocks(link.child());
+        context.transaction().protection().dependOnLocks(link.parent());
+        context.transaction().protection().dependOnLocks(link.child());
         if (recent.size() == MAX_RECENT) recent.clear();
         if (!recent.add(new CheckId(link.key().oid(), cause, link.parentEntry(key)))) return;
         if (checks == null) checks = new KeyList<>(context.memory(), context.memoryLimitBytes());

@@ -83,7 +83,7 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
             if (check.cause == Cause.RESTRICTED_PARENT_REMOVED)
                 throw check.link.stillReferenced(check.key, context);
             TableLink link = check.link.holding(check.key, context);
-            context.transaction().dependOnLocks(link.holder());
+            context.transaction().protection().dependOnLocks(link.holder());
             needingParent
                     .computeIfAbsent(link.holder().storage().keyspace(), _ -> new ArrayList<>())
                     .add(new KeyCheck(link, check.cause, check.key));

@@ -39,7 +39,7 @@ public final class StatementWrites {
         TableDefinition definition = table.definition();
         if (!large || context.view().isFrozen() || table.stored().hasDescendants())
             return writer(table)::insert;
-        context.transaction().dependOn(definition);
+        context.transaction().protection().dependOn(definition);
         BulkLoad target =
                 context.transaction().load(definition, definition.storageIds()).orElse(null);
         if (target == null) return writer(table)::insert;
@@ -70,7 +70,7 @@ public final class StatementWrites {
             throw SqlException.unsupported(
                     "writing a non-transactional table and another table in one statement");
         context.view().uses(definition);
-        context.transaction().dependOn(definition);
+        context.transaction().protection().dependOn(definition);
         var buffer = new WriteBuffer(context, definition, definition.storageIds());
         if (table.stored().hasDescendants())
             return new TreeWriter(table, buffer, foreignKeys, context);

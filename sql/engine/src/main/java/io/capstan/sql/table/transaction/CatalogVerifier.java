@@ -1,0 +1,136 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvTransaction;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when and where a statement verifies its cached catalog: together with a read of rows if
+/// it can, and else with a read of its own. [SchemaChecks] and [LocalChecks] make the checks.
+public final class CatalogVerifier {
+    private final SqlTransaction transaction;
+    private final ReadLevels levels;
+    private final SchemaChecks checks;
+    private final LocalChecks local;
+    private final TransactionCatalog schema;
+    private boolean needsNoCatalogRead;
+
+    CatalogVerifier(SqlTransaction transaction) {
+        this.transaction = transaction;
+        levels = transaction.levels();
+        checks = transaction.checks;
+        local = transaction.local();
+        schema = transaction.schema();
+    }
+
+    void beginStatement() {
+        needsNoCatalogRead = false;
+    }
+
+    /// Runs a read that also verifies the catalog and new dependencies.
+    <T extends @Nullable Object> T read(Function<KvTransaction, T> read) {
+        return levels.await(
+                () -> checks.verifyWith(schema.committed(), transaction.isInBlock(), read));
+    }
+
+    /// The same for the rows of a table, whose own shards may be enough.
+    <T extends @Nullable Object> T read(TableDefinition table, Function<KvTransaction, T> read) {
+        return local.readsRegionally() && local.trustsLease()
+                ? levels.await(() -> local.read(TableVersionRow.of(table), read))
+                : read(read);
+    }
+
+    /// The store has the rows that it has locked, so reading them needs no more checks than
+    /// locking.
+    List<@Nullable Bytes> getAll(TableDefinition table, List<Bytes> keys, Bytes rowPrefix) {
+        String keyspace = table.storage().keyspace().name();
+        if (!checks.trustsRows(table, keys, schema.committed()))
+            return read(table, reader -> reader.getEntries(keyspace, keys, rowPrefix));
+        needsNoCatalogRead = true;
+        return transaction.store().getAll(keyspace, keys);
+    }
+
+    void verifyCatalog() {
+        if (isCatalogVerified()) return;
+        if (!local.verifyCatalog()) verifyCatalogInSnapshot();
+    }
+
+    /// "No such table" and many other errors may only mean that the cached catalog is old.
+    public void verifyCatalogAfter(SqlException error) {
+        if (isCatalogVerified()) return;
+        if (!local.confirms(error)) verifyCatalogInSnapshot();
+    }
+
+    private boolean isCatalogVerified() {
+        // Only locks move the snapshot of REPEATABLE READ, in which a dump runs thousands of
+        // statements.
+        return needsNoCatalogRead
+                || checks.isUpToDate()
+                || levels.readsAtReplicas()
+                || (transaction.isolation == Isolation.SNAPSHOT
+                        && !transaction.tableLocks.isEmpty()
+                        && checks.wasEverVerified()
+                        && !transaction.writesOrLocks());
+    }
+
+    void verifyCatalogInSnapshot() {
+        // Reading a key that never exists adds no conflict under SERIALIZABLE.
+        var _ =
+                read(reader ->
+                        reader.getAll(
+                                transaction.database().keyspace(), List.of(StorageKeys.prefix(0))));
+    }
+
+    /// Like [#verifyCatalog], but tables that were written since the statement's last check can
+    /// wait.
+    public void verifyCatalogVersion() {
+        if (!checks.wasVerifiedInStatement()) verifyCatalog();
+    }
+
+    /// Verifies the catalog unless the transaction has already done so.
+    public void verifyCatalogOnce() {
+        if (!checks.wasEverVerified()) verifyCatalog();
+    }
+
+    /// For a statement that may have written without a read. It follows a change of its table now,
+    /// where the commit could only fail; and the commit then needs no read of its own.
+    public void verifyWrittenTables(boolean hasWritten) {
+        if (transaction.skippedLocks().isOptimistic()
+                && hasWritten
+                && checks.leaveToCommit(schema.committed())) return;
+        if (transaction.isolation == Isolation.READ_COMMITTED && !checks.unverified().isEmpty())
+            verifyCatalog();
+        else verifyCatalogOnce();
+    }
+
+    /// Quorum tables must stay available while the catalog's shard has no leader.
+    void verifyCatalogAtAnyReplica() {
+        if (isCatalogVerified()) return;
+        if (!local.trustsLease()) verifyCatalogInSnapshot();
+        needsNoCatalogRead = true;
+    }
+
+    /// Runs a step of an earlier query, which has verified its tables and could not start again.
+    public boolean continueQuery(BooleanSupplier step) {
+        boolean wasVerified = checks.wasVerifiedInStatement();
+        checks.resumeStatement(true);
+        try {
+            return step.getAsBoolean();
+        } finally {
+            checks.resumeStatement(wasVerified);
+        }
+    }
+
+    /// For a statement that will not be able to start again.
+    void verifyBeforeHoldingSnapshot() {
+        if (!checks.wasVerifiedInStatement() && !needsNoCatalogRead && !local.verifyTables())
+            verifyCatalogInSnapshot();
+    }
+}

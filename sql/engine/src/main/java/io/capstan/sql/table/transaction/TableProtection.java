@@ -1,0 +1,108 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.syntax.TableLockMode;
+import java.util.List;
+import java.util.Optional;
+
+/// Protects the tables that a transaction writes or locks against schema changes. Its commit always
+/// depends on their versions. If it cannot be repeated, it also takes table locks.
+public final class TableProtection {
+    private final SqlTransaction transaction;
+    private final KvTransaction store;
+    private final TableLocks tableLocks;
+    private final TableDependencies dependencies;
+    private final TransactionCatalog schema;
+    private final OpenRemovals removals;
+    private boolean protectsTables;
+
+    TableProtection(SqlTransaction transaction) {
+        this.transaction = transaction;
+        store = transaction.store();
+        tableLocks = transaction.tableLocks;
+        dependencies = transaction.dependencies;
+        schema = transaction.schema();
+        removals = new OpenRemovals(transaction.database(), transaction.store());
+    }
+
+    /// For a transaction that cannot be repeated: makes schema changes wait for its writes, as for
+    /// those of a block.
+    public void protectTables() {
+        protectsTables = true;
+    }
+
+    /// Empty where nobody needs to hear of removals, or the store cannot release single locks.
+    Optional<OpenRemovals> openRemovals(TableDefinition table, boolean toAnnounce) {
+        return (toAnnounce ? protectsTables : transaction.isolation == Isolation.READ_COMMITTED)
+                        && TableVersionRow.existsFor(table)
+                        && transaction.database().allowsParallelSchemaChanges()
+                ? Optional.of(removals)
+                : Optional.empty();
+    }
+
+    /// For a write: lets the commit fail if the table has changed or is fenced by then.
+    public void dependOn(TableDefinition table) {
+        dependencies.noteWrite(table);
+        dependOnLocks(table);
+    }
+
+    /// The same for row locks, which conflict with fewer table locks.
+    public void dependOnLocks(TableDefinition table) {
+        if (TableVersionRow.existsFor(table)) transaction.levels().requireSnapshot();
+        transaction.local().use(table);
+        if (table.storage().keyspace().transactional() && !table.storage().isTemporary())
+            transaction.quorumWrites().noteTransactionalWrite();
+        if (transaction.readsThePast())
+            throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
+        if (!TableVersionRow.existsFor(table)
+                || !(schema.committed().entry(table.oid()).orElse(null)
+                        instanceof TableDefinition stored)
+                || !TableVersionRow.existsFor(stored)) return;
+        schema.dependOn(stored);
+        if (!tableLocks.areInPartitions(stored)) protect(stored, Bytes.EMPTY);
+    }
+
+    /// The transaction is about to lock or write this key. A directory table is protected only now,
+    /// in the key's shard.
+    void dependOnKey(TableDefinition table, Bytes key) {
+        if (!tableLocks.areInPartitions(table)) return;
+        transaction.local().visit(table, key);
+        if (schema.committed().entry(table.oid()).orElse(null) instanceof TableDefinition stored
+                && TableVersionRow.existsFor(stored)) protect(stored, key);
+    }
+
+    private void protect(TableDefinition stored, Bytes key) {
+        if (!protectsTables || !dependencies.protect(stored, key, store)) return;
+        // The statement must see what the holder has committed.
+        if (transaction.canRestartStatement() && tableLocks.mayRepeatStatement())
+            throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the table was locked");
+    }
+
+    /// LOCK TABLE. The catalog is verified again after the waits; if it has changed, the statement
+    /// is repeated, and finds what the names mean now.
+    public void lockExplicitly(
+            List<RelationDefinition> relations, TableLockMode mode, boolean waits) {
+        dependencies.lockExplicitly(relations, mode, waits);
+        schema.keepPrivileges();
+        store.beginStatement();
+        transaction.checks.beginStatement();
+        transaction.verifyCatalog();
+        for (RelationDefinition relation : relations) {
+            if (schema.committed().entry(relation.oid()).orElse(null)
+                    instanceof RelationDefinition stored) tableLocks.enforce(stored, mode);
+        }
+    }
+
+    void beforeCommit() {
+        if (protectsTables && transaction.isolation == Isolation.READ_COMMITTED)
+            dependencies.passSharedFences(schema.committed(), store);
+        dependencies.completeTableLocks(schema.committed());
+    }
+}

@@ -1,0 +1,149 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// All that a transaction has written: to the store, to tables without transactions, to chunks and
+/// to temporary tables. These parts roll back and commit together. Rare ones begin with their first
+/// use.
+final class UncommittedWrites {
+    private final SqlTransaction transaction;
+    private final Database database;
+    private final KvTransaction store;
+    private final TableLocks tableLocks;
+    private final TransactionCatalog schema;
+    private final QuorumWrites quorumWrites;
+    private @Nullable AvailableWrites available;
+    private @Nullable TransactionChunks chunks;
+    private @Nullable LargeObjects largeObjects;
+
+    UncommittedWrites(SqlTransaction transaction) {
+        this.transaction = transaction;
+        database = transaction.database();
+        store = transaction.store();
+        tableLocks = transaction.tableLocks;
+        schema = transaction.schema();
+        quorumWrites = transaction.quorumWrites();
+    }
+
+    AvailableWrites availableWrites() {
+        if (available == null) available = new AvailableWrites(transaction, transaction.isolation);
+        return available;
+    }
+
+    TransactionChunks chunks() {
+        if (chunks == null) chunks = new TransactionChunks(transaction);
+        return chunks;
+    }
+
+    LargeObjects largeObjects() {
+        database.waitLimit().requireThread();
+        transaction.levels().requireSnapshot();
+        if (largeObjects == null) largeObjects = new LargeObjects(transaction);
+        return largeObjects;
+    }
+
+    boolean hasMetChunks(TableDefinition table) {
+        return chunks != null && chunks.hasNotedReferences(table);
+    }
+
+    boolean holdsAvailableRows() {
+        return available != null && !available.held().all().isEmpty();
+    }
+
+    long heapBytes() {
+        return store.heapBytes()
+                + (available == null ? 0 : available.heapBytes())
+                + (chunks == null ? 0 : chunks.heapBytes());
+    }
+
+    boolean canSuspend() {
+        return quorumWrites.held == null && (chunks == null || !chunks.hasWorkAtCommit());
+    }
+
+    void beginNestedStatement() {
+        if (available != null) available.beginNestedStatement();
+    }
+
+    void endStatement() {
+        if (available != null) available.endStatement();
+    }
+
+    /// How much each part had at some moment.
+    record Mark(
+            TemporaryObjects.Savepoint temporary,
+            @Nullable HeldWrite held,
+            int availableRows,
+            int chunks,
+            int writes) {}
+
+    Mark mark() {
+        return new Mark(
+                database.temporary().savepoint(),
+                quorumWrites.held,
+                available == null ? 0 : available.held().savepoint(),
+                chunks == null ? 0 : chunks.savepoint(),
+                store.savepoint());
+    }
+
+    void rollbackTo(Mark mark) {
+        store.rollbackTo(mark.writes());
+        if (chunks != null) chunks.rollbackTo(mark.chunks());
+        quorumWrites.held = mark.held();
+        if (available != null) available.held().rollbackTo(mark.availableRows());
+        database.temporary().rollbackTo(mark.temporary());
+    }
+
+    void commit(Supplier<Optional<CommitProtocol>> protocol) {
+        store.freshness().pause();
+        if (transaction.writesOrLocks()) {
+            quorumWrites.requireNoneHeld();
+            protocol.get().ifPresent(store::useCommitProtocol);
+        }
+        transaction.protection().beforeCommit();
+        if (chunks != null) chunks.beforeCommit();
+        if (largeObjects != null) largeObjects.beforeCommit();
+        if (!schema.isChanging()) {
+            commitWithAvailableRows(this::commitRows);
+            quorumWrites.commit();
+            tableLocks.ended(store);
+            database.temporary().commit(schema.committed());
+            return;
+        }
+        commitWithAvailableRows(schema::commit);
+    }
+
+    private void commitWithAvailableRows(Runnable commitStore) {
+        if (!holdsAvailableRows()) commitStore.run();
+        else if (transaction.writesBesideAvailableRows()) availableWrites().commitWith(commitStore);
+        else availableWrites().commitAlone(commitStore);
+    }
+
+    private void commitRows() {
+        transaction.skippedLocks().requireAtCommit(store);
+        if (transaction.writesOrLocks()) tableLocks.fences().endWithCommit(store);
+        List<TableVersionRow> expected = transaction.checks.expectAtCommit();
+        try {
+            store.commit();
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.EXPECTATION_FAILED) throw failure;
+            transaction.dependencies.prepareRetry(
+                    expected, schema.committed(), transaction.isInBlock());
+            throw SchemaChange.conflict();
+        }
+    }
+
+    void rollback() {
+        endStatement();
+        database.temporary().rollback();
+        tableLocks.ended(store);
+        store.rollback();
+    }
+}
