@@ -20,3 +20,4 @@ for line in 'pg_up 1' 'pg_exporter_last_scrape_error 0' 'pg_settings_max_connect
     {pg_locks_count,pg_database_size_bytes}"$own [0-9].*"; do
     grep -qEx "$line" metrics || fail "no metric $line: $(grep "^${line%%[ .\\]*}" metrics)"
 done
+expect 'select sum(size) > 0, max(modification) >= pg_postmaster_start_time() from pg_ls_waldir()' 't|t'

@@ -95,6 +95,7 @@ final class NodeServices {
                 node.settings.sql(),
                 node.memory,
                 new TemporaryFolder(node.settings.data(), node.settings.sql().temporaryBytes()),
+                () -> LogFiles.in(node.settings.data()),
                 openSessions,
                 new PeerSessions(node::status, new PeerHttp(node.security)),
                 node.host.jobLeases(),

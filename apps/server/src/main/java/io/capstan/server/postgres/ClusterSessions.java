@@ -24,6 +24,7 @@ import io.capstan.sql.session.Engine;
 import io.capstan.sql.session.NodeRefresh;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.system.SystemSession.LogFile;
 import io.capstan.sqlstore.BatchReplay;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Opens SQL sessions on the data of the node's cluster.
 ///
@@ -75,6 +77,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             PostgresSettings limits,
             NodeMemory nodeMemory,
             TemporaryFiles files,
+            Supplier<List<LogFile>> logFiles,
             NodeSessions local,
             PeerSessions peers,
             JobLeases leases,
@@ -102,7 +105,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                                 Setting.MAX_CONNECTIONS,
                                 Integer.toString(limits.maxConnections()),
                                 Setting.SSL,
-                                security.isPresent() ? "on" : "off"));
+                                security.isPresent() ? "on" : "off"),
+                        logFiles);
         engine = new Engine(environment, environment);
         Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
         copies = VersionCopies.of(client);

@@ -20,6 +20,7 @@ import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.SqlTableNames;
 import io.capstan.sqlstore.VersionCopies;
 import io.capstan.sqlstore.change.FeedPages;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -70,7 +71,8 @@ public final class KeyspaceConversion {
     private static void execute(
             CapstanClient client, String database, String statement, Consumer<String> notices) {
         var environment =
-                new SystemEnvironment(SqlMemory.UNLIMITED, new FeedPages(client), Map.of());
+                new SystemEnvironment(
+                        SqlMemory.UNLIMITED, new FeedPages(client), Map.of(), List::of);
         var store =
                 new ClusterStore(
                         client,

@@ -5,11 +5,13 @@ import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.session.Environment;
 import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.system.SystemSession.LogFile;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.transaction.SequenceBlocks;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,10 +23,16 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
     private final SqlMemory memory;
     private final SqlChanges changes;
     private final Map<Setting, String> nodeSettings;
+    private final Supplier<List<LogFile>> logFiles;
     private final NodeCounters counters = new NodeCounters();
     private volatile @Nullable SqlSagas sagas;
 
-    SystemEnvironment(SqlMemory memory, SqlChanges changes, Map<Setting, String> nodeSettings) {
+    SystemEnvironment(
+            SqlMemory memory,
+            SqlChanges changes,
+            Map<Setting, String> nodeSettings,
+            Supplier<List<LogFile>> logFiles) {
+        this.logFiles = logFiles;
         this.nodeSettings = nodeSettings;
         this.memory = memory;
         this.changes = changes;
@@ -71,6 +79,11 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    @Override
+    public List<LogFile> logFiles() {
+        return logFiles.get();
     }
 
     @Override

@@ -38,6 +38,7 @@ final class GeneralFunctions {
         if (a.isNull(0)) return null;
         if (a.int8(0) == 0) return "-";
         return SqlType.byOid(a.int8(0))
+                .filter(type -> !type.kind().isLaterBuiltIn())
                 .map(type -> a.isNull(1) ? type.displayName() : type.withTypmod(a.int4(1)).format())
                 .orElseGet(() -> userTypeName(a.int8(0), a.context()));
     }

@@ -28,6 +28,12 @@ public interface Namespace {
         return Optional.empty();
     }
 
+    /// The user's type that the call `xml(value)` casts to, where earlier releases left the name to
+    /// users. Their stored texts have such a call without its schema.
+    default Optional<SqlType> typeBeforeLaterCast(String name) {
+        return Optional.empty();
+    }
+
     /// The user's collation in `schema`, or in the search path if `schema` is null.
     default Optional<Collation> collation(@Nullable String schema, String name) {
         return Optional.empty();

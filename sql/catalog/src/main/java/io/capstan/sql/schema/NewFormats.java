@@ -24,7 +24,7 @@ public final class NewFormats {
 
     private static final Pattern LATER_SYNTAX =
             Pattern.compile(
-                    "::(xml|pg_lsn|regoper|regoperator)\\b(?!\\.)|XMLPARSE\\(|(?<![.\\w])xml_is_well_formed\\w*\\(");
+                    "::(xml|pg_lsn|regoper|regoperator)\\b(?!\\.)|XMLPARSE\\(|(?<![.\\w])(pg_catalog\\.)?xml_is_well_formed\\w*\\(");
 
     private NewFormats() {}
 
@@ -63,7 +63,23 @@ public final class NewFormats {
         }
         return types.stream().anyMatch(type -> type.kind().isLaterBuiltIn())
                 || StoredText.in(entry, catalog).stream()
-                        .anyMatch(text -> LATER_SYNTAX.matcher(text.sql()).find());
+                        .anyMatch(text ->
+                                LATER_SYNTAX
+                                        .matcher(text.sql())
+                                        .results()
+                                        .anyMatch(found ->
+                                                !isOfUser(
+                                                        found.group().replaceAll("[:(]", ""),
+                                                        catalog)));
+    }
+
+    /// Text that is still as its author wrote it names the user's objects without their schema.
+    private static boolean isOfUser(String name, SqlCatalog catalog) {
+        return catalog.schemas().stream()
+                .anyMatch(schema ->
+                        catalog.type(schema.oid(), name).isPresent()
+                                || !catalog.named(RoutineDefinition.class, schema.oid(), name)
+                                        .isEmpty());
     }
 
     public static boolean needsTraits(TableDefinition table) {

@@ -120,6 +120,9 @@ final class Grants {
                                 ? !names.functions().overloads(name.name().name()).isEmpty()
                                         && names.routines(null, name.name().name()).isEmpty()
                                 : TypeNames.find(name.name().name()).isPresent()
+                                        && (name.name().schema() != null
+                                                || names.typeBeforeBuiltIns(name.name().name())
+                                                        .isEmpty())
                                         && name.kind() == SchemaObjectKind.TYPE);
         if (isBuiltIn && isRoutine)
             onBuiltIn("function " + name.name(), SqlPrivilege.EXECUTE, PrivilegeClass.FUNCTION);

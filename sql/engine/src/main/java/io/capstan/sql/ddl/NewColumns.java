@@ -4,6 +4,7 @@ import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.schema.ColumnDefault;
@@ -15,7 +16,6 @@ import io.capstan.sql.syntax.ColumnDefinition;
 import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
-import io.capstan.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +59,7 @@ record NewColumns(SchemaEdit edit, int tableOid) {
         // type.
         return type.relationOid() == tableOid
                         && written.type().name().schema() == null
-                        && TypeNames.yieldsToUsers(written.type().name().name())
+                        && LaterBuiltIns.hasType(written.type().name().name())
                 ? TypeResolver.resolve(written.type())
                 : type;
     }

@@ -5,9 +5,11 @@ import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.system.SystemSession.LogFile;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.transaction.StorageCleaner;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -41,6 +43,11 @@ public interface Environment {
 
     default DatabaseCounters counters(String database) {
         return DatabaseCounters.NONE;
+    }
+
+    /// Empty without a node.
+    default List<LogFile> logFiles() {
+        return List.of();
     }
 
     /// The settings that tell the node's own configuration.

@@ -386,6 +386,11 @@ final class SessionValues
     }
 
     @Override
+    public List<LogFile> logFiles() {
+        return environment.logFiles();
+    }
+
+    @Override
     public long nodeStartMicros() {
         return context.nodeStartMicros();
     }

@@ -1,6 +1,7 @@
 package io.capstan.sql.system;
 
 import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ColumnDefault;
@@ -10,6 +11,7 @@ import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.SchemaPath;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -137,7 +139,8 @@ record CatalogObjects(
     }
 
     Optional<RelationInfo> relation(QualifiedName name) {
-        List<String> schemas = name.schema() == null ? searchPath() : List.of(name.schema());
+        List<String> schemas =
+                name.schema() == null ? searchPathFor(name.name()) : List.of(name.schema());
         return schemas.stream()
                 .flatMap(schema -> relation(schema, name.name()).stream())
                 .findFirst();
@@ -145,7 +148,7 @@ record CatalogObjects(
 
     /// Whether its name alone finds the relation.
     boolean isVisible(RelationInfo relation) {
-        for (String schema : searchPath()) {
+        for (String schema : searchPathFor(relation.name())) {
             if (schema.equals(relation.schema().name())) {
                 return true;
             }
@@ -185,13 +188,13 @@ record CatalogObjects(
         return schema(comment.objectOid()).isPresent() ? Oids.PG_NAMESPACE : Oids.PG_CONSTRAINT;
     }
 
-    private List<String> searchPath() {
+    private List<String> searchPathFor(String relation) {
         List<String> path = new ArrayList<>(session.searchPath());
         if (!path.contains(PG_CATALOG.name()))
             path.add(
                     !path.isEmpty() && SchemaDefinition.namesTemporary(path.getFirst()) ? 1 : 0,
                     PG_CATALOG.name());
-        return path;
+        return LaterBuiltIns.hasRelation(relation) ? SchemaPath.withSystemSchemasLast(path) : path;
     }
 
     private Optional<RelationInfo> relation(String schemaName, String name) {

@@ -143,7 +143,7 @@ final class EmptyTables {
             pg_replication_slots 12257
               slot_name name, plugin name, slot_type text, datoid oid, database name,
               temporary bool, active bool, active_pid int4, xmin xid, catalog_xmin xid,
-              restart_lsn pg_lsn, confirmed_flush_lsn pg_lsn, wal_status text, safe_wal_size int8,
+              restart_lsn text, confirmed_flush_lsn text, wal_status text, safe_wal_size int8,
               two_phase bool
 
             pg_rules 12023
@@ -188,7 +188,7 @@ final class EmptyTables {
             pg_stat_replication 12227
               pid int4, usesysid oid, usename name, application_name text, client_addr text,
               client_hostname text, client_port int4, backend_start timestamptz, backend_xmin xid,
-              state text, sent_lsn pg_lsn, write_lsn pg_lsn, flush_lsn pg_lsn, replay_lsn pg_lsn,
+              state text, sent_lsn text, write_lsn text, flush_lsn text, replay_lsn text,
               write_lag interval, flush_lag interval, replay_lag interval, sync_priority int4,
               sync_state text, reply_time timestamptz
 
@@ -202,9 +202,9 @@ final class EmptyTables {
             blks_exists int8, flushes int8, truncates int8, stats_reset timestamptz
 
             pg_stat_subscription 12244
-              subid oid, subname name, pid int4, relid oid, received_lsn pg_lsn,
+              subid oid, subname name, pid int4, relid oid, received_lsn text,
               last_msg_send_time timestamptz, last_msg_receipt_time timestamptz,
-              latest_end_lsn pg_lsn, latest_end_time timestamptz
+              latest_end_lsn text, latest_end_time timestamptz
 
             pg_stat_subscription_stats 12340
             subid oid, subname name, apply_error_count int8, sync_error_count int8,
@@ -215,10 +215,10 @@ final class EmptyTables {
               self_time float8
 
             pg_stat_wal_receiver 12236
-              pid int4, status text, receive_start_lsn pg_lsn, receive_start_tli int4,
-              written_lsn pg_lsn, flushed_lsn pg_lsn, received_tli int4,
+              pid int4, status text, receive_start_lsn text, receive_start_tli int4,
+              written_lsn text, flushed_lsn text, received_tli int4,
               last_msg_send_time timestamptz, last_msg_receipt_time timestamptz,
-              latest_end_lsn pg_lsn, latest_end_time timestamptz, slot_name text, sender_host text,
+              latest_end_lsn text, latest_end_time timestamptz, slot_name text, sender_host text,
               sender_port int4, conninfo text
 
             pg_stat_xact_user_functions 12280
@@ -246,7 +246,7 @@ final class EmptyTables {
               subslotname name, subsynccommit text, subpublications _text
 
             pg_subscription_rel 6102
-              srsubid oid, srrelid oid, srsubstate char, srsublsn pg_lsn
+              srsubid oid, srrelid oid, srsubstate char, srsublsn text
 
             pg_transform 3576
               oid oid, trftype oid, trflang oid, trffromsql regproc, trftosql regproc

@@ -5,6 +5,7 @@ import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.FunctionKind;
+import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.function.Signature;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.parser.Identifiers;
@@ -127,6 +128,12 @@ record FunctionInfo(
         return extension == null ? Oids.PG_CATALOG : extension.schemaOid();
     }
 
+    /// Whether its name alone may mean a user's routine instead.
+    boolean yieldsToRoutine(CatalogObjects objects) {
+        return LaterBuiltIns.hasFunction(signature)
+                && RoutineInfo.named(objects, QualifiedName.of(name(), 0)).findAny().isPresent();
+    }
+
     boolean isNamed(QualifiedName name) {
         return name().equals(name.name())
                 && (name.schema() == null
@@ -139,6 +146,7 @@ record FunctionInfo(
 
     /// The schema and a dot, unless the search path has it.
     String qualifier(CatalogObjects objects) {
+        if (yieldsToRoutine(objects)) return "pg_catalog.";
         return extension == null || objects.session().searchPath().contains(extension.schema())
                 ? ""
                 : Identifiers.quote(extension.schema()) + ".";

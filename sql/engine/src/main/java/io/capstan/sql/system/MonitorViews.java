@@ -17,9 +17,11 @@ import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.DatabaseCounters.Counter;
+import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.time.DateTimes;
 import java.math.BigDecimal;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -71,16 +73,30 @@ final class MonitorViews {
                 .forTypes("receive", "replay")
                 .scalar("pg_last_wal_T_lsn() pg_lsn", _ -> null);
         registry.stable().scalar("pg_last_xact_replay_timestamp() timestamptz", _ -> null);
+        String files = "() (name text, size int8, modification timestamptz)";
+        registry.stable().setReturning("pg_ls_waldir" + files, MonitorViews::logFiles);
+        // No segment ever waits for an archiver.
         registry.stable()
-                .forTypes("waldir", "archive_statusdir")
-                .setReturning(
-                        "pg_ls_T() (name text, size int8, modification timestamptz)",
-                        _ -> Collections.emptyIterator());
+                .setReturning("pg_ls_archive_statusdir" + files, _ -> Collections.emptyIterator());
         registry.stable().forTypes("age", "mxid_age").scalar("T(xid) int4", MonitorViews::age);
         registry.forTypes("-", "pg_wal_lsn_diff")
                 .scalar(
                         "T(pg_lsn, pg_lsn) numeric",
                         a -> unsigned(a.int8(0)).subtract(unsigned(a.int8(1))));
+    }
+
+    private static Iterator<RecordValue> logFiles(Arguments a) {
+        SystemSession session = CatalogObjects.of(a.context()).session();
+        if (!session.access().isSuperuser()
+                && !session.access().identity().hasPrivilegesOf("pg_monitor"))
+            throw session.access().denial("permission denied for function pg_ls_waldir");
+        return session.logFiles().stream()
+                .map(file ->
+                        a.record(
+                                file.name(),
+                                file.sizeBytes(),
+                                DateTimes.fromUnixMicros(file.modifiedUnixMicros())))
+                .iterator();
     }
 
     /// Monitors ask how near `datfrozenxid` and its like, which are 0, are to wrapping around.

@@ -122,6 +122,8 @@ public final class ObjectNames {
         return Stream.concat(
                         FunctionInfo.all(objects)
                                 .filter(function -> function.isNamed(name))
+                                .filter(function ->
+                                        name.schema() != null || !function.yieldsToRoutine(objects))
                                 .map(FunctionInfo::oid),
                         defined)
                 .toList();

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
@@ -90,7 +91,8 @@ record RoutineInfo(CatalogObjects objects, RoutineDefinition definition) impleme
     }
 
     private Stream<FunctionDefinition> builtInNamesakes() {
-        return objects.session().functionCatalog().overloads(name()).stream();
+        return objects.session().functionCatalog().overloads(name()).stream()
+                .filter(builtIn -> !LaterBuiltIns.hasFunction(builtIn.signature()));
     }
 
     boolean isVisible() {

@@ -1,5 +1,6 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.StoredNames;
@@ -43,15 +44,33 @@ record ShownNames(CatalogObjects objects) {
                     object(SchemaObjectKind.TYPE, name)
                             .or(() ->
                                     name.schema() == null
-                                            ? Optional.empty()
+                                            ? laterType(name.name())
                                             : relation(name).map(objects::shortName));
-            case FUNCTION -> object(SchemaObjectKind.FUNCTION, name);
+            case FUNCTION ->
+                    "pg_catalog".equals(name.schema())
+                            ? laterFunction(name.name())
+                            : object(SchemaObjectKind.FUNCTION, name);
             case OPERATOR -> Optional.of(operator(name));
             case TEXT_SEARCH_DICTIONARY -> object(SchemaObjectKind.TEXT_SEARCH_DICTIONARY, name);
             case COLLATION -> object(SchemaObjectKind.COLLATION, name);
             case TEXT_SEARCH_CONFIGURATION ->
                     object(SchemaObjectKind.TEXT_SEARCH_CONFIGURATION, name);
         };
+    }
+
+    private Optional<String> laterFunction(String name) {
+        boolean isLater =
+                objects.session().functionCatalog().overloads(name).stream()
+                        .anyMatch(each -> LaterBuiltIns.hasFunction(each.signature()));
+        return isLater && RoutineInfo.named(objects, QualifiedName.of(name, 0)).findAny().isEmpty()
+                ? Optional.of(Identifiers.quote(name))
+                : Optional.empty();
+    }
+
+    private Optional<String> laterType(String name) {
+        return LaterBuiltIns.hasType(name)
+                ? TypeInfo.find(objects, "pg_catalog", name).map(TypeInfo::shortName)
+                : Optional.empty();
     }
 
     /// An operator with a schema is a user's, or belongs to an extension that may have moved since.

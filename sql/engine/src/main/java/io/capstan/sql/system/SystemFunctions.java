@@ -202,7 +202,9 @@ public final class SystemFunctions {
                 (objects, a) ->
                         RoutineInfo.find(objects, a.int8(0))
                                 .map(RoutineInfo::isVisible)
-                                .or(() -> FunctionInfo.find(objects, a.int8(0)).map(_ -> true)));
+                                .or(() ->
+                                        FunctionInfo.find(objects, a.int8(0))
+                                                .map(found -> !found.yieldsToRoutine(objects))));
         add(
                 "pg_operator_is_visible(oid) bool",
                 (objects, a) ->

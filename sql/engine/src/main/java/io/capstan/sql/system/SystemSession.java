@@ -53,6 +53,9 @@ public interface SystemSession extends TypeContext {
     /// What ALTER DATABASE or ALTER ROLE has stored, as `name=value`. An empty name stands for all.
     record StoredSetting(String database, String role, String assignment) {}
 
+    /// A segment of the node's log.
+    record LogFile(String name, long sizeBytes, long modifiedUnixMicros) {}
+
     /// A row of `pg_cursors`.
     record Cursor(
             String name,
@@ -157,6 +160,8 @@ public interface SystemSession extends TypeContext {
     DatabaseCounters counters(String database);
 
     long nodeStartMicros();
+
+    List<LogFile> logFiles();
 
     /// What the definitions of these tables and views use.
     default List<ObjectUse> objectUses(List<Integer> relationOids) {

@@ -1,5 +1,6 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CatalogTypes;
@@ -7,6 +8,7 @@ import io.capstan.sql.schema.CompositeDefinition;
 import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaPath;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TypeDefinition;
 import io.capstan.sql.syntax.TypeName;
@@ -46,13 +48,12 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
     }
 
     static Optional<TypeInfo> find(CatalogObjects objects, @Nullable String schema, String name) {
-        if (schema == null && TypeNames.yieldsToUsers(name))
-            return objects.session()
-                    .names()
-                    .typeBeforeBuiltIns(name)
-                    .or(() -> TypeNames.find(name))
-                    .map(type -> new TypeInfo(objects, type));
-        return (schema == null ? objects.session().searchPath() : List.of(schema))
+        List<String> path = schema == null ? objects.session().searchPath() : List.of(schema);
+        // Release 0.3 had none of the SystemTypes either.
+        boolean isLater =
+                LaterBuiltIns.hasType(name)
+                        || path.stream().anyMatch(each -> SystemTypes.find(each, name).isPresent());
+        return (isLater ? SchemaPath.withSystemSchemasLast(path) : path)
                 .stream()
                         .flatMap(each -> inSchema(objects, each, name).stream())
                         .findFirst()
@@ -101,7 +102,7 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
 
     /// The shortest SQL that names the type in this session.
     String shortName() {
-        if (type.userType() == null) return type.displayName();
+        if (type.userType() == null) return (isVisible() ? "" : "pg_catalog.") + type.displayName();
         return isVisible()
                 ? Identifiers.quote(type.scalar().name()) + (type.isArray() ? "[]" : "")
                 : type.format();

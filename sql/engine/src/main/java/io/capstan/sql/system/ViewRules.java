@@ -9,6 +9,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.plan.OutputColumn;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /// `pg_rewrite`. In PostgreSQL the query of a view is a rule, and it is the rule that depends on
 /// tables. So `pg_dump` can create a view early, and give it its query after a primary key.
@@ -16,6 +17,10 @@ final class ViewRules {
     static final int PG_REWRITE = 2618;
 
     private static final long OID_OFFSET = 1L << 31;
+
+    /// The places in SQL that need a backslash, or tools would see a node, a list or a field there.
+    private static final Pattern TREE_SYNTAX =
+            Pattern.compile("(?=[{}])|(?<=\\()(?=[({},]|<>)|(?=:(targetList|resno|resorig))");
 
     private ViewRules() {}
 
@@ -33,7 +38,7 @@ final class ViewRules {
     }
 
     /// Of PostgreSQL's tree of the query, only the part that says where each column comes from.
-    /// Tools read it to find the keys of a view.
+    /// Tools read it to find the keys of a view. Queries for release 0.3 search it for the SQL.
     private static String tree(CatalogObjects objects, RelationInfo.View view) {
         var targets = new StringJoiner(" ", "(", ")").setEmptyValue("<>");
         int number = 0;
@@ -44,7 +49,8 @@ final class ViewRules {
                             ++number,
                             Integer.toUnsignedLong(column.tableOid()),
                             column.columnNumber()));
-        return "({QUERY :commandType 1 :targetList " + targets + "})";
+        String sql = TREE_SYNTAX.matcher(view.definition().sql()).replaceAll("\\\\");
+        return "({QUERY :sql " + sql + " :commandType 1 :targetList " + targets + "})";
     }
 
     /// The catalog gives a rule no oid, so this derives one from its view.

@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.parser.Parser;
@@ -26,6 +27,7 @@ import io.capstan.sql.schema.SchemaPath;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TypeDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.ViewOptions;
 import io.capstan.sql.search.SearchObjects;
@@ -40,7 +42,6 @@ import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.TypeKind;
-import io.capstan.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,8 +54,8 @@ import org.jspecify.annotations.Nullable;
 /// Resolves names in one catalog with one search path. A plan is valid for as long as its session
 /// uses the same instance.
 ///
-/// `pg_catalog` comes first unless the search path gives it a place. Key-value tables appear in the
-/// schema `public`, unless a SQL relation has their name.
+/// `pg_catalog` comes first unless the search path gives it a place, but last for [LaterBuiltIns].
+/// Key-value tables appear in the schema `public`, unless a SQL relation has their name.
 public final class CatalogNamespace implements Namespace {
     public static final String SYSTEM_SCHEMA = "pg_catalog";
 
@@ -290,6 +291,8 @@ public final class CatalogNamespace implements Namespace {
     private Optional<Relation> lookUp(@Nullable String schema, String name) {
         if (isSystemSchema(schema)) return builtIns.relation(schema, name);
         if (schema != null) return definition(schema, name).map(this::relation);
+        if (LaterBuiltIns.hasRelation(name))
+            return pathForLaterNames().flatMap(each -> lookUp(each, name).stream()).findFirst();
         Optional<Relation> found =
                 searchesTemporaryFirst()
                         ? relation(SchemaDefinition.TEMPORARY_ALIAS, name)
@@ -299,6 +302,13 @@ public final class CatalogNamespace implements Namespace {
         for (int i = 0; found.isEmpty() && i < searchPath.size(); i++)
             found = relation(searchPath.get(i), name);
         return found;
+    }
+
+    private Stream<String> pathForLaterNames() {
+        List<String> path = new ArrayList<>(relationSearchPath());
+        if (!path.contains(SYSTEM_SCHEMA))
+            path.add(searchesTemporaryFirst() ? 1 : 0, SYSTEM_SCHEMA);
+        return SchemaPath.withSystemSchemasLast(path).stream();
     }
 
     @Override
@@ -320,12 +330,32 @@ public final class CatalogNamespace implements Namespace {
 
     @Override
     public Optional<SqlType> typeBeforeBuiltIns(String name) {
-        if (!isForStoredText
-                && !searchPath.contains(SYSTEM_SCHEMA)
-                && TypeNames.yieldsToUsers(name)) return type(null, name);
+        if (!isForStoredText && LaterBuiltIns.hasType(name))
+            return pathForLaterNames()
+                    .takeWhile(schema -> !schema.equals(SYSTEM_SCHEMA))
+                    .flatMap(schema -> type(schema, name).stream())
+                    .findFirst();
         if (isForStoredText || searchPath.indexOf(SYSTEM_SCHEMA) <= 0) return Optional.empty();
         return visible.beforeBuiltIns().searchPath().stream()
                 .flatMap(schema -> type(schema, name).stream())
+                .findFirst();
+    }
+
+    @Override
+    public Optional<SqlType> typeBeforeLaterCast(String name) {
+        return typeBeforeLaterCast(name, visible);
+    }
+
+    Optional<SqlType> typeBeforeLaterCast(String name, VisibleObjects objects) {
+        if (!LaterBuiltIns.hasType(name)) return Optional.empty();
+        return objects.searchPath().stream()
+                .filter(schema -> !SchemaDefinition.namesTemporary(schema))
+                .flatMap(schema -> type(schema, name).stream())
+                .filter(type ->
+                        !type.is(SqlType.RECORD)
+                                && catalog.types().entryOf(type).orElse(null)
+                                        instanceof TypeDefinition own
+                                && objects.byFullName().test(own))
                 .findFirst();
     }
 

@@ -105,6 +105,11 @@ record ViewNamespace(
     }
 
     @Override
+    public Optional<SqlType> typeBeforeLaterCast(String name) {
+        return names.typeBeforeLaterCast(name, visible);
+    }
+
+    @Override
     public Optional<Collation> collation(@Nullable String schema, String name) {
         return names.collation(schema, name, visible);
     }

@@ -2,9 +2,11 @@ package io.capstan.sql.table;
 
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.schema.CollationDefinition;
 import io.capstan.sql.schema.OperatorDefinition;
+import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SchemaPath;
@@ -60,11 +62,7 @@ record VisibleObjects(
     /// its oid.
     static Stream<VisibleObjects> guessesFor(
             ViewDefinition view, SqlCatalog catalog, FunctionCatalog builtIns) {
-        var usual =
-                new VisibleObjects(
-                        List.of(SchemaDefinition.PUBLIC.name()),
-                        _ -> true,
-                        object -> object.oid() < view.oid() && competesWith(builtIns, object));
+
         List<String> everywhere =
                 Stream.concat(
                                 Stream.of(
@@ -73,6 +71,26 @@ record VisibleObjects(
                         .map(SchemaDefinition::name)
                         .distinct()
                         .toList();
+        // A later built-in function would fit the view as well as the routine that it has called.
+        List<RoutineDefinition> substitutes =
+                catalog.objects(RoutineDefinition.class).stream()
+                        .filter(routine ->
+                                LaterBuiltIns.hasAllFunctions(routine.name())
+                                        && mayName(view, routine))
+                        .toList();
+        var usual =
+                new VisibleObjects(
+                        substitutes.isEmpty()
+                                ? List.of(SchemaDefinition.PUBLIC.name())
+                                : everywhere,
+                        _ -> true,
+                        object ->
+                                substitutes.contains(object)
+                                        || (object.oid() < view.oid()
+                                                && catalog.schema(object.schemaOid())
+                                                        .name()
+                                                        .equals(SchemaDefinition.PUBLIC.name())
+                                                && competesWith(builtIns, object)));
         Stream<VisibleObjects> wider =
                 catalog.objects().stream()
                         .filter(object -> object.schemaOid() != 0 && mayName(view, object))
@@ -114,7 +132,9 @@ record VisibleObjects(
                     BuiltInCollation.find(each -> each.name().equals(object.name())).isPresent();
             default ->
                     builtIns.overloads(object.name()).stream()
-                            .anyMatch(each -> each.extension() == null);
+                            .anyMatch(each ->
+                                    each.extension() == null
+                                            && !LaterBuiltIns.hasFunction(each.signature()));
         };
     }
 

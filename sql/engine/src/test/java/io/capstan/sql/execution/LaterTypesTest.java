@@ -46,7 +46,7 @@ final class LaterTypesTest {
                                 "select pg_typeof(x) = 'xml'::regtype, pg_typeof(array[x]) = to_regtype('xml[]'), pg_typeof(body) = 'pg_catalog.xml'::regtype from xml x"))
                 .containsExactly("t|t|t");
         db.execute("set search_path = pg_catalog, public");
-        assertThat(db.rows("select '<a/>'::xml, 'xml'::regtype::oid")).containsExactly("<a/>|142");
+        assertThat(db.rows("select ('(1,)'::xml).n")).containsExactly("1");
     }
 
     @Test
@@ -80,6 +80,15 @@ final class LaterTypesTest {
             entities.append("<!ENTITY e" + i + " \"" + ("&e" + (i - 1) + ";").repeat(10) + "\">");
         assertThat(db.outcome("select '<!DOCTYPE a [" + entities + "]><a>&e9;</a>'::xml"))
                 .isEqualTo("2200N");
+    }
+
+    @Test
+    void aLabelMayBeLongAndHaveHyphens() {
+        db.execute(
+                "create extension ltree; create table t (p ltree primary key); insert into t values ('a-b'), ('a.c-d'), ('a')");
+        assertThat(db.rows("select p, p <@ 'a', p ~ '*.c-*', p @ 'a-b' from t order by p"))
+                .containsExactly("a|t|f|f", "a.c-d|t|t|f", "a-b|f|f|t");
+        assertThat(db.rows("select nlevel(repeat('a', 1000)::ltree)")).containsExactly("1");
     }
 
     @Test

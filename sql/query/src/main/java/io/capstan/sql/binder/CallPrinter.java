@@ -1,6 +1,7 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.expression.KeywordForm;
+import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.function.RoutineMatch;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.syntax.Expr;
@@ -46,7 +47,8 @@ record CallPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
         QueryMeaning.Callee callee = queries.meaning.callees.get(call);
         if (callee != null && callee.match() != null)
             return callee.match().routine().identity().sqlName();
-        return (callee == null ? "" : callee.function().extensionPrefix())
+        String ofCast = LaterBuiltIns.hasType(call.name().name()) ? "pg_catalog." : "";
+        return (callee == null ? ofCast : callee.function().builtInPrefix())
                 + Identifiers.quote(call.name().name());
     }
 

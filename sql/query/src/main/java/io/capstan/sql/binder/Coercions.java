@@ -166,10 +166,13 @@ record Coercions(
     }
 
     Call operator(String symbol, Operand left, Operand right) {
-        ResolvedCall operator = namespace.functions().operator(symbol, left.type(), right.type());
+        List<Operand> both = new LogPositions(this).forOperator(symbol, left, right);
+        ResolvedCall operator =
+                namespace
+                        .functions()
+                        .operator(symbol, both.getFirst().type(), both.getLast().type());
         typeUses.noteCall(operator);
-        return new Call(
-                operator, arguments(operator, List.of(left, right)), Call.Notation.OPERATOR);
+        return new Call(operator, arguments(operator, both), Call.Notation.OPERATOR);
     }
 
     Call function(String name, Operand... operands) {

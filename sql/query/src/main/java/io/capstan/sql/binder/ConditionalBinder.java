@@ -29,6 +29,7 @@ record ConditionalBinder(ExpressionBinder binder) {
                 choice.otherwise() == null
                         ? new Operand(Constant.NULL, choice.position())
                         : binder.operand(choice.otherwise()));
+        results = new LogPositions(coercions).forCommonType(results);
         SqlType type = Coercions.commonType("CASE", results);
         List<Expression> converted = coercions.implicit(results, type);
         var bound =
@@ -58,7 +59,9 @@ record ConditionalBinder(ExpressionBinder binder) {
     }
 
     Expression bind(Expr.Conditional choice) {
-        List<Operand> operands = binder.operands(choice.arguments());
+        List<Operand> operands =
+                new LogPositions(binder.coercions())
+                        .forCommonType(binder.operands(choice.arguments()));
         if (choice.kind() == Expr.ConditionalKind.NULLIF)
             return nullIf(operands.getFirst(), operands.getLast());
         SqlType type =

@@ -92,8 +92,9 @@ record FunctionBinder(ExpressionBinder binder) {
         return Optional.of(bound);
     }
 
-    private Optional<Expression> asFieldOrCast(String name, List<Operand> operands) {
-        return asField(name, operands).or(() -> asCast(name, operands));
+    private Optional<Expression> asFieldOrCast(
+            String name, boolean isQualified, List<Operand> operands) {
+        return asField(name, operands).or(() -> asCast(name, isQualified, operands));
     }
 
     /// `f(row)` may mean `(row).f`.
@@ -134,7 +135,9 @@ record FunctionBinder(ExpressionBinder binder) {
                         ? call.name().name()
                         : call.name().toString();
         Optional<Expression> cast =
-                candidates.isEmpty() ? asFieldOrCast(name, operands) : Optional.empty();
+                candidates.isEmpty()
+                        ? asFieldOrCast(name, schema != null, operands)
+                        : Optional.empty();
         if (cast.isPresent()) {
             checkSyntax(call, FunctionKind.SCALAR);
             SqlType type = cast.get().type();
@@ -150,7 +153,10 @@ record FunctionBinder(ExpressionBinder binder) {
                 candidates.isEmpty()
                         ? null
                         : routines.bind(candidates, functions().overloads(name), operands, false);
-        if (routine != null) operands = routine.operands();
+        operands =
+                routine != null
+                        ? routine.operands()
+                        : new LogPositions(binder.coercions()).forBuiltIn(name, operands);
         ResolvedCall function =
                 resultColumns.apply(
                         routine != null
@@ -199,7 +205,7 @@ record FunctionBinder(ExpressionBinder binder) {
     }
 
     /// `date(x)` means `x::date`.
-    private Optional<Expression> asCast(String name, List<Operand> operands) {
+    private Optional<Expression> asCast(String name, boolean isQualified, List<Operand> operands) {
         if (operands.size() != 1
                 || (functions().kindOf(name).isPresent()
                         && (TypeNames.find(name).or(() -> TypeNames.ofExtension(name)).isEmpty()
@@ -207,6 +213,12 @@ record FunctionBinder(ExpressionBinder binder) {
             return Optional.empty();
         }
         return TypeNames.find(name)
+                .map(builtIn ->
+                        binder.scope()
+                                .namespace()
+                                .typeBeforeLaterCast(name)
+                                .filter(_ -> !isQualified)
+                                .orElse(builtIn))
                 .or(() ->
                         binder.scope()
                                 .namespace()

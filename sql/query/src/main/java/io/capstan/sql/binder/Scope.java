@@ -65,13 +65,15 @@ record Scope(
                 !reference.name().equals(SystemColumns.XMIN) || meansRowVersion(reference));
     }
 
-    /// A user's column or variable named `xmin` hides the system column, also that of an inner
-    /// query.
+    /// A user's column, table or variable named `xmin` hides the system column, also that of an
+    /// inner query.
     boolean meansRowVersion(Expr.ColumnRef reference) {
         return reference.name().equals(SystemColumns.XMIN)
                 && reference.qualifier().isEmpty()
                 && names.columns().stream()
                         .noneMatch(column -> column.name().equals(reference.name()))
+                && names.tables().stream()
+                        .noneMatch(table -> table.isNamedBy(List.of(reference.name())))
                 && (parent == null || parent.meansRowVersion(reference));
     }
 

@@ -76,10 +76,18 @@ public record ResolvedCall(
                                             + all.get(each.position()))
                             .toList();
         }
-        return (routine != null ? routine.sqlName() : extensionPrefix() + Identifiers.quote(name()))
+        return (routine != null ? routine.sqlName() : builtInPrefix() + Identifiers.quote(name()))
                 + "("
                 + String.join(", ", written)
                 + ")";
+    }
+
+    /// The schema that stored text gives a built-in function, where its name alone could mean
+    /// another.
+    public String builtInPrefix() {
+        return LaterBuiltIns.hasFunction(definition.signature())
+                ? "pg_catalog."
+                : extensionPrefix();
     }
 
     /// The symbol of an operator, as stored text has it.
@@ -96,7 +104,7 @@ public record ResolvedCall(
 
     /// In PostgreSQL the functions of `citext` are in its schema. A dump that left the schema out
     /// would silently get those of `text`.
-    public String extensionPrefix() {
+    private String extensionPrefix() {
         if (definition.extension() != null)
             return Identifiers.quote(definition.extension().schema()) + ".";
         UserType type = argumentTypes.isEmpty() ? null : argumentTypes.getFirst().definition();

@@ -70,7 +70,8 @@ public record RoutineMatch(UserRoutine routine, List<Integer> positions, boolean
                         List.of(new Signature.Part("", new DeclaredType.Concrete(SqlType.VOID)))));
     }
 
-    /// The routine that a call means. Empty if that is a built-in one, or if none fits.
+    /// The routine that a call means. Empty if that is a built-in one, or if none fits. Any routine
+    /// that fits comes before the [LaterBuiltIns].
     ///
     /// @param schemas the routines of that name in each schema of the search path
     public static Optional<RoutineMatch> best(
@@ -84,6 +85,7 @@ public record RoutineMatch(UserRoutine routine, List<Integer> positions, boolean
                         builtIn.stream()
                                 .filter(each ->
                                         !shape.hasNames()
+                                                && !LaterBuiltIns.hasFunction(each.signature())
                                                 && each.signature().accepts(arguments.size()))
                                 .toList());
         Map<FunctionDefinition, RoutineMatch> matches = new LinkedHashMap<>();

@@ -11,8 +11,9 @@ public record LabelPath(List<String> labels) {
     /// More labels in a path, or words in a pattern, fail with 54000.
     static final int MAX_LABELS = 65_535;
 
-    /// A longer label fails with 42622.
-    private static final int MAX_LABEL_CHARACTERS = 255;
+    /// A longer label fails with 42622. This limit and hyphens are those of PostgreSQL 16, for its
+    /// dumps.
+    private static final int MAX_LABEL_CHARACTERS = 1000;
 
     public LabelPath {
         checkCount(labels.size());
@@ -32,7 +33,10 @@ public record LabelPath(List<String> labels) {
     static String label(TextCursor in) {
         String label =
                 in.takeWhile(next ->
-                        next == '_' || Character.isAlphabetic(next) || Character.isDigit(next));
+                        next == '_'
+                                || next == '-'
+                                || Character.isAlphabetic(next)
+                                || Character.isDigit(next));
         if (label.isEmpty()) throw in.error();
         if (Texts.length(label) > MAX_LABEL_CHARACTERS)
             throw SqlErrors.of(

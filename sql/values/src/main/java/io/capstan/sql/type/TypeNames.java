@@ -33,11 +33,6 @@ public final class TypeNames {
         return Optional.empty();
     }
 
-    /// Whether earlier releases had no built-in type of this name, so that a user's comes first.
-    public static boolean yieldsToUsers(String name) {
-        return find(name).filter(type -> type.kind().isLaterBuiltIn()).isPresent();
-    }
-
     /// The type of an extension, without the oid that it has in a database.
     public static Optional<SqlType> ofExtension(String name) {
         return Arrays.stream(TypeKind.values())

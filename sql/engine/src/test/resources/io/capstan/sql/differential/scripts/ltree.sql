@@ -3,7 +3,7 @@ select t::ltree from unnest(array['', 'a', 'a.b', 'a_', 'a0', 'A.b', 'ab', 'a.b.
 select 'a..b'::ltree;
 select 'a.'::ltree;
 select 'a b'::ltree;
-select repeat('a', 256)::ltree;
+select repeat('a', 1001)::ltree;
 select t::lquery from unnest(array['*', '*{,}', '*{2}', '*{0,3}', '*{1,}', '*{0}', 'a{,}', 'a{1}', '!a|b*@%{2,3}.c']) t;
 select ''::lquery;
 select 'a{}'::lquery;
