@@ -9,10 +9,12 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_largeobject_metadata` and `pg_largeobject`. Like all system tables they are computed as a
-/// whole, which the node's memory limits.
+/// `pg_largeobject_metadata` and `pg_largeobject`. Their rows are computed in memory, within the
+/// node's limit.
 final class LargeObjectTables {
     private static final int PAGE_BYTES = 2048;
     private static final int ROW_HEAP_BYTES = 320;
@@ -37,14 +39,29 @@ final class LargeObjectTables {
                                 TypeNames.find("_aclitem").orElseThrow(),
                                 LargeObjectTables::privileges)
                         .build(),
-                SystemTable.inPgCatalog(
-                                "pg_largeobject",
-                                2613,
-                                catalog -> pages(catalog.session()).stream())
-                        .column("loid", SqlType.OID, Page::oid)
-                        .column("pageno", SqlType.INT4, Page::number)
-                        .column("data", SqlType.BYTEA, Page::data)
-                        .build());
+                pageTable(LargeObjectTables::objects));
+    }
+
+    /// The part of `pg_largeobject` with these values in `loid`.
+    static SystemTable<?> pagesOf(Set<Object> oids) {
+        return pageTable(session ->
+                oids.stream()
+                        .map(Long.class::cast)
+                        .filter(oid -> oid >>> Integer.SIZE == 0)
+                        .flatMap(oid -> session.largeObjects().find(oid).stream())
+                        .toList());
+    }
+
+    private static SystemTable<Page> pageTable(Function<SystemSession, List<LargeObject>> objects) {
+        return SystemTable.inPgCatalog(
+                        "pg_largeobject",
+                        2613,
+                        catalog ->
+                                pages(catalog.session(), objects.apply(catalog.session())).stream())
+                .column("loid", SqlType.OID, Page::oid)
+                .column("pageno", SqlType.INT4, Page::number)
+                .column("data", SqlType.BYTEA, Page::data)
+                .build();
     }
 
     private static List<LargeObject> objects(SystemSession session) {
@@ -62,8 +79,7 @@ final class LargeObjectTables {
         return items == null ? null : AclText.array(items, catalog.session().access().roles());
     }
 
-    private static List<Page> pages(SystemSession session) {
-        List<LargeObject> all = objects(session);
+    private static List<Page> pages(SystemSession session, List<LargeObject> all) {
         if (!all.isEmpty() && !session.access().isSuperuser())
             throw session.access().denial("permission denied for table pg_largeobject");
         session.reserveValue(

@@ -25,6 +25,8 @@ enum SystemKey {
     DEPENDENT_OID,
     /// That of anything on which the entry depends.
     USED_OID,
+    /// That of a large object, which is no entry of the catalog.
+    LARGE_OBJECT,
     RELATION_NAME,
     /// That of a schema, type or constraint.
     NAME,
@@ -100,6 +102,7 @@ enum SystemKey {
                     "constraint_column_usage.constraint_name" ->
                     NAME;
             case "constraint_column_usage.table_name" -> LINKED_NAME;
+            case "pg_largeobject.loid" -> LARGE_OBJECT;
             default -> null;
         };
     }

@@ -41,6 +41,8 @@ final class SystemTableSearch implements VirtualTable.Search {
     @Override
     public List<@Nullable Object[]> withValues(int column, Set<Object> values) {
         SystemKey key = Objects.requireNonNull(table.keyAt(column));
+        if (key == SystemKey.LARGE_OBJECT)
+            return LargeObjectTables.pagesOf(values).rows(objects, columns, column, _ -> true);
         Set<Integer> oids = new TreeSet<>();
         if (allByColumn.isEmpty()
                 && ++lookups <= MAX_LOOKUPS

@@ -22,7 +22,7 @@ public record ChunkReader(TableContext context, RowStore store) {
         LoadedValues loaded = context.memory().loadedValues();
         Object known = loaded.get(value.name());
         if (known != null) return known;
-        loaded.makeRoom(value.length());
+        loaded.makeRoom(value.name(), value.length());
         Object decoded =
                 withContent(
                         value,

@@ -107,7 +107,8 @@ final class LargeCatalogTest {
                 create constraint trigger late after insert on t for each row execute function f();
                 create policy p on t using (id in (select id from parted)); alter table t disable trigger all;
                 comment on column t.n is 'a'; comment on index t_pkey is 'b'; comment on type pair is 'c';
-                grant select (n) on t to public; create temporary table own (id serial primary key)
+                grant select (n) on t to public; create temporary table own (id serial primary key);
+                select lo_from_bytea(5, 'a'), lo_from_bytea(4000000000, 'b')
                 """);
         for (RelationInfo info : SystemCatalog.RELATIONS)
             for (Column column :

@@ -63,6 +63,37 @@ class LargeValuesTest {
     }
 
     @Test
+    void aJoinDoesNotReadTheValuesOfARowForEachOfItsPartners() {
+        db.execute(
+                "reset all; create table u as select repeat('a', 140 * 65536)::bytea a, repeat('b', 140 * 65536)::bytea b");
+        assertThat(
+                        chunksReadBy(
+                                "select get_byte(a, i), get_byte(b, i) from u, generate_series(1, 20) i"))
+                .isEqualTo(3 * 140);
+    }
+
+    @Test
+    void theBytesOfAValueAreKnownWithoutItsChunks() {
+        db.execute(
+                "create table u as select repeat('é', 2000) body, repeat('b', 3000)::bytea scan");
+        String sizes = "select octet_length(body), octet_length(scan), length(scan) from u";
+        assertThat(db.rows(sizes)).containsExactly("4000|3000|3000");
+        assertThat(chunksReadBy(sizes)).isZero();
+        assertThat(db.rows("select length(body) from u")).containsExactly("2000");
+    }
+
+    @Test
+    void aQueryForThePagesOfOneObjectReadsNoOther() {
+        db.execute(
+                "select lo_from_bytea(i, repeat('x', i * 1000)::bytea) from generate_series(1, 9) i");
+        String size = "select sum(length(data)) from pg_largeobject ";
+        assertThat(chunksReadBy(size + "where loid = 5")).isEqualTo(1);
+        assertThat(db.rows(size + "where loid in (5, 6, 77)")).containsExactly("11000");
+        assertThat(db.rows(size + "join t on loid = id::oid")).containsExactly("3000");
+        assertThat(db.rows(size)).containsExactly("45000");
+    }
+
+    @Test
     void anUnchangedValueKeepsItsChunks() {
         List<Bytes> before = chunks();
         db.execute(
@@ -156,6 +187,30 @@ class LargeValuesTest {
         assertThat(db.outcome("insert into t values (3, 0, repeat('x', 1100000))"))
                 .isEqualTo("0A000");
         assertThat(chunks()).hasSize(8);
+    }
+
+    @Test
+    void duringAnUpgradeNothingIsStoredThatAnOlderNodeCannotRead() {
+        var old = new TestDatabase();
+        old.store().setClusterVersion(13);
+        old.execute("create table t (body text)");
+        old.execute("insert into t values (repeat('x', 4000)); create table loaded as table t");
+        for (String sql :
+                List.of(
+                        "update t set body = repeat(body, 300)",
+                        "create table u as select repeat(body, 300) from t",
+                        "alter table t alter body type text using repeat(body, 300)",
+                        "select lo_creat(-1)",
+                        "select lo_from_bytea(5, 'a')",
+                        "create view v as select xmin as version from t",
+                        "create database swedish locale 'sv_SE.UTF-8'"))
+            assertThat(old.outcome(sql)).as(sql).isEqualTo("0A000");
+        assertThat(old.rows("table pg_largeobject_metadata")).isEmpty();
+        assertThat(old.store().get("sql.capstan", StorageKeys.CATALOG_HISTORY, null)).isNull();
+        var rows = new KvScan("sql.capstan", StorageKeys.prefix(1), Bytes.EMPTY, 4096, null);
+        assertThat(new KvCursor(scan -> old.store().scan(scan, null), rows).readAll())
+                .hasSize(2)
+                .allMatch(row -> row.value().hex().equals("0101a11f" + "78".repeat(4000)));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.capstan.sql.expression;
 import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.Volatility;
+import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.Values;
 import java.util.List;
@@ -34,6 +35,10 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
     public @Nullable Object evaluate(Execution execution) {
         if (function.definition().body() instanceof FunctionBody.Binary body)
             return evaluateBinary(body, execution);
+        if (function.definition().body() instanceof FunctionBody.OctetLength
+                && operands.getFirst() instanceof SlotValue column
+                && execution.get(column.slot()) instanceof LargeValue large)
+            return (long) large.length();
         return function.invoke(execution.functions(), Expressions.evaluate(operands, execution));
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sql.function;
 
+import io.capstan.core.Bytes;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,18 @@ public sealed interface FunctionBody {
         @Override
         default Object apply(Arguments arguments) {
             return apply(arguments.value(0), arguments.value(1));
+        }
+    }
+
+    /// The bytes of a text or `bytea`. A call knows them without reading a value in chunks.
+    record OctetLength() implements Scalar {
+        @Override
+        public Object apply(Arguments arguments) {
+            Bytes content =
+                    arguments.value(0) instanceof String text
+                            ? Bytes.utf8(text)
+                            : arguments.bytes(0);
+            return (long) content.length();
         }
     }
 

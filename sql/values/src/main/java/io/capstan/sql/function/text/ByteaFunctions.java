@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.type.BinaryFormat;
 import io.capstan.sql.type.ByteaText;
@@ -23,8 +24,8 @@ public final class ByteaFunctions {
 
     public static void register(FunctionRegistry registry) {
         registry.scalar("||(bytea, bytea) bytea", a -> a.bytes(0).concat(a.bytes(1)));
-        registry.scalar("length(bytea) int4", a -> (long) a.bytes(0).length());
-        registry.scalar("octet_length(bytea) int4", a -> (long) a.bytes(0).length());
+        registry.scalar("length(bytea) int4", new FunctionBody.OctetLength());
+        registry.scalar("octet_length(bytea) int4", new FunctionBody.OctetLength());
         registry.scalar("bit_length(bytea) int4", a -> (long) Byte.SIZE * a.bytes(0).length());
         registry.scalar("substr(bytea, int4, int4?) bytea", ByteaFunctions::substring);
         registry.alias("substring", "substr");

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.type.Texts;
 import io.capstan.sql.type.ValueLimits;
@@ -21,7 +22,7 @@ public final class TextFunctions {
         registry.alias("char_length", "length");
         registry.alias("character_length", "length");
         registry.forTypes("text", "bpchar")
-                .scalar("octet_length(T) int4", a -> (long) Bytes.utf8(a.text(0)).length());
+                .scalar("octet_length(T) int4", new FunctionBody.OctetLength());
         registry.scalar(
                 "bit_length(text) int4", a -> (long) Byte.SIZE * Bytes.utf8(a.text(0)).length());
         registry.scalar("lower(text) text", a -> Texts.lower(a.text(0)));
