@@ -9,22 +9,28 @@ import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
-import io.capstan.core.format.Feature;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// A backup of the newest cluster version meets a cluster whose upgrade is not finished.
+/// A backup of a later cluster version meets a cluster whose upgrade is not finished.
 @Tag("slow")
 class RestoreVersionTest extends SimulatedSqlCases {
     private final SimulatedSqlCases older = new SimulatedSqlCases() {};
     private final MemoryLocation files = new MemoryLocation();
     private final Progress progress = new Progress(0, _ -> {});
+
+    @Override
+    @BeforeEach
+    void startNodes() {
+        startWorld();
+    }
 
     @AfterEach
     void endOlder() {
@@ -32,22 +38,30 @@ class RestoreVersionTest extends SimulatedSqlCases {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "create type mood as enum ('calm')",
-                "alter table t add unique (id) deferrable"
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "13 | 12 | create type mood as enum ('calm')",
+                "13 | 12 | alter table t add unique (id) deferrable",
+                "14 | 14 | select lo_create(5)"
             })
-    void newSqlObjectsAreRestoredOnlyOnceTheVersionIsRaised(String newObject) {
-        run(connect(1), "create table t (id int)", "insert into t values (7)", newObject);
+    void newFormatsAreRestoredOnlyOnceTheVersionIsRaised(int saved, int needed, String newFormat) {
+        raise(this, startProcess(3), saved);
+        run(
+                connect(1),
+                "set capstan.chunk_threshold = '1kB'",
+                "create table t (id int, body text)",
+                "insert into t values (7, repeat('x', 3000))",
+                newFormat);
         Manifest backup = backUp(startProcess(2));
         older.startWorld();
         SqlProcess process = older.startProcess(1);
-        raise(process, Feature.SQL_OBJECTS.since() - 1);
+        raise(older, process, needed - 1);
         assertThatThrownBy(() -> restore(process, backup))
-                .hasMessageContaining("need cluster version 12; nothing was changed");
+                .hasMessageContaining("cluster version " + needed + "; nothing was changed");
         assertThat(older.on(process, () -> process.client().tables()))
                 .noneMatch(table -> table.name().startsWith("sql."));
-        raise(process, Feature.SQL_OBJECTS.since());
+        raise(older, process, needed);
         restore(process, backup);
         assertThat(older.run(older.connect(2), "select id from t")).containsExactly(7L);
     }
@@ -67,13 +81,13 @@ class RestoreVersionTest extends SimulatedSqlCases {
                                 .run());
     }
 
-    private void raise(SqlProcess process, int version) {
-        older.on(
+    private static void raise(SimulatedSqlCases cluster, SqlProcess process, int version) {
+        cluster.on(
                 process,
                 () -> {
                     process.client().raiseVersion(version);
                     return true;
                 });
-        older.pass(5);
+        cluster.pass(5);
     }
 }

@@ -71,15 +71,15 @@ public final class Snapshot {
             Set<String> leftOut) {
         this.client = client;
         tables = selectedTables(client, selection, leftOut);
-        long version = clusterVersion(client);
-        hasTransactions = version >= Feature.TRANSACTIONS.since();
-        descriptions = new TableDescriptions(client, version);
+        hasTransactions = clusterVersion(client) >= Feature.TRANSACTIONS.since();
         isTimeChosen = at.isPresent();
         HybridTime now =
                 hasTransactions
                         ? newestTime(client, tables.stream().filter(this::isPointInTime).toList())
                         : clusterTime(client);
         time = at.map(chosen -> checked(chosen, now)).orElse(now);
+        // Only a version that is read after the time covers the formats of all rows.
+        descriptions = new TableDescriptions(client, clusterVersion(client));
         if (!tables.equals(selectedTables(client, selection, leftOut)))
             inconsistency = Optional.of("a table was created, altered or dropped");
     }

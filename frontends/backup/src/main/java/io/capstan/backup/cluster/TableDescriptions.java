@@ -41,14 +41,19 @@ public final class TableDescriptions {
                 .withNeeds(needs(table));
     }
 
-    /// Without an epoch, a restored gateway would give out its numbers again.
     private TableNeeds needs(TableEntry table) {
         if (version < Feature.SAVED_SETTINGS.since()) return TableNeeds.NONE;
-        return new TableNeeds(
-                DeclaredReplicas.in(placementRows, table.id()),
-                HistoryEpoch.isKeptIn(table.name(), table.policy())
-                        ? Feature.HISTORY_EPOCHS.since()
-                        : 0);
+        return new TableNeeds(DeclaredReplicas.in(placementRows, table.id()), neededVersion(table));
+    }
+
+    /// Any row or definition of SQL may have a format of version 14, and a catalog does not tell
+    /// whether its tables have chunks. Without an epoch, a restored gateway would give out its
+    /// numbers again.
+    private static int neededVersion(TableEntry table) {
+        if (KeyspaceNames.belongsToSql(table.name())) return Feature.LARGE_VALUES.since();
+        return HistoryEpoch.isKeptIn(table.name(), table.policy())
+                ? Feature.HISTORY_EPOCHS.since()
+                : 0;
     }
 
     /// All but the copies of SQL's version rows and the gateways' epochs, which are valid only in

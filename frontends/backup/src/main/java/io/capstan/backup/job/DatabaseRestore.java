@@ -56,22 +56,6 @@ final class DatabaseRestore {
             throw new BackupException(
                     "%s has SQL objects that need cluster version %d; nothing was changed. Finish the upgrade first",
                     name, Feature.SQL_OBJECTS.since());
-        if (complete.catalog().types().defaultCollation() != null
-                && Snapshot.clusterVersion(client) < Feature.DATABASE_LOCALES.since())
-            throw new BackupException(
-                    "%s has a locale, which needs cluster version %d; nothing was changed. Finish the upgrade first",
-                    name, Feature.DATABASE_LOCALES.since());
-        if (complete.catalog().tables().stream().anyMatch(TableDefinition::hasCells)
-                && Snapshot.clusterVersion(client) < Feature.SQL_CELLS.since())
-            throw new BackupException(
-                    "%s has tables that merge by column, which needs cluster version %d; nothing was changed. Finish the upgrade first",
-                    name, Feature.SQL_CELLS.since());
-        if (complete.catalog().entries().stream()
-                        .anyMatch(entry -> NewFormats.hasLaterTypes(entry, complete.catalog()))
-                && Snapshot.clusterVersion(client) < Feature.LATER_TYPES.since())
-            throw new BackupException(
-                    "%s has types that need cluster version %d; nothing was changed. Finish the upgrade first",
-                    name, Feature.LATER_TYPES.since());
         present = exists ? live().read() : new StoredCatalog(name, Collections.emptyMap());
         var partial = new PartialCatalog(complete.catalog(), savedTables);
         partial.lostTables().forEach(this::requireGone);
