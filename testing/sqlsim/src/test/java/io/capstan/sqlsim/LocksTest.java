@@ -34,6 +34,46 @@ class LocksTest extends SimulatedSqlCases {
     }
 
     @Test
+    void keyShareAtRepeatableReadFailsOnlyAfterAChangeOfAKey() {
+        run(one, "alter table t add u int unique", "update t set u = id");
+        assertThat(keyShareAfter("update t set n = 7 where id = 1", 1)).isEqualTo("[[0]]");
+        assertThat(keyShareAfter("insert into t values (4, 0, 4)", 4)).isEqualTo("0");
+        assertThat(keyShareAfter("update t set u = 9 where id = 1", 1)).isEqualTo("40001");
+        assertThat(keyShareAfter("update t set id = 9 where id = 2", 2)).isEqualTo("40001");
+        assertThat(keyShareAfter("delete from t where id = 3", 3)).isEqualTo("40001");
+    }
+
+    private String keyShareAfter(String change, int id) {
+        run(one, "begin isolation level repeatable read", "select n from t");
+        run(two, change);
+        String locked = answer(one, "select n from t where id = " + id + " for key share");
+        run(one, "commit");
+        return locked;
+    }
+
+    @Test
+    void keyShareOfAnOlderVersionKeepsTheRowAndLosesNoUpdate() {
+        run(one, "begin isolation level repeatable read", "select n from log");
+        run(two, "update t set n = 7");
+        assertThat(run(one, "select n from t where id = 1 for key share")).containsExactly(0L);
+        assertThat(answer(two, "select n from t where id = 1 for update nowait"))
+                .isEqualTo("55P03");
+        assertThat(answer(one, "update t set n = n + 1 where id = 1")).isEqualTo("40001");
+    }
+
+    @Test
+    void aLockingSubqueryPassesOnOnlyRowsThatStillMeetItsCondition() {
+        run(one, "begin", "update t set n = 1 where id = 1");
+        SentStatement claim =
+                waiting(
+                        two,
+                        "update t set n = n + 10 where (id, n) in (select id, n from t where n <> 1 order by id limit 1 for update) returning id, n");
+        run(one, "commit");
+        pass(1);
+        assertThat(claim.answer()).isEqualTo("[[2, 10]]");
+    }
+
+    @Test
     void locksSurviveChangesOfLeader() {
         run(
                 one,

@@ -25,6 +25,7 @@ import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.kernel.program.Deadline;
 import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.store.Keyspace;
@@ -95,7 +96,8 @@ public final class RestoreJob {
         int nodes = client.nodes().size();
         if (nodes == 0) throw new BackupException("the cluster is still being created; try again");
         for (SavedTable table : tables)
-            if (!GatewayRestore.staysAsItIs(table))
+            if (!GatewayRestore.staysAsItIs(table)
+                    && KeyspaceNames.draftedAtMicros(table.name()).isEmpty())
                 job.tables.put(options.newName(table.name()), table);
         job.tables.forEach(job::addDatabase);
         job.removeTablesThatStay();

@@ -266,7 +266,7 @@ public final class TransactionCore {
                     Set<Bytes> wanted = new LinkedHashSet<>(keys);
                     List<Bytes> missing = new ArrayList<>(wanted);
                     missing.removeIf(key -> table.isLocked(key, mode));
-                    return reads.fetch(table, missing, Optional.of(new Locking(mode, policy)))
+                    return reads.lock(table, missing, new Locking(mode, policy))
                             .then(found -> {
                                 found.skipped().forEach(wanted::remove);
                                 if (mode == LockMode.KEY_SHARED)

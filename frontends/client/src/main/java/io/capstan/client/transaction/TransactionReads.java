@@ -44,6 +44,8 @@ final class TransactionReads {
                 Optional.of(new Locking(LockMode.SHARED, WaitPolicy.WAIT));
     }
 
+    private record KeptKeys(SortedSet<Bytes> present, List<Bytes> skipped) {}
+
     private final TransactionRequests requests;
     private final TransactionBuffer buffer;
     private final TransactionLocks locks;
@@ -214,6 +216,23 @@ final class TransactionReads {
         });
     }
 
+    /// [#fetch] with a lock. [LockMode#KEY_SHARED] lets others change a row, so under snapshot
+    /// isolation it gives the rows of the snapshot, and only one that is gone is a conflict.
+    Promise<LockedRows> lock(TableBuffer table, List<Bytes> keys, Locking locking) {
+        if (locking.mode() != LockMode.KEY_SHARED
+                || options.isolation() != Isolation.SNAPSHOT
+                || !hasSnapshot()) return fetch(table, keys, Optional.of(locking));
+        return fetch(table, keys, Optional.empty())
+                .then(seen ->
+                        keep(table.table, keys, locking.policy())
+                                .map(newest -> {
+                                    newest.skipped().forEach(seen.rows()::remove);
+                                    if (!newest.present().containsAll(seen.rows().keySet()))
+                                        throw conflict("a locked row");
+                                    return new LockedRows(seen.rows(), newest.skipped());
+                                }));
+    }
+
     /// Takes each lock in the table again, in the mode that it has.
     Promise<Nothing> lockAgain(TableBuffer table) {
         Map<LockMode, List<Bytes>> keys = new TreeMap<>();
@@ -265,23 +284,34 @@ final class TransactionReads {
                                 .map(unused -> Optional.empty()));
     }
 
-    /// See [KeptRows]. It takes the keys out of the set.
+    /// See [KeptRows].
     Promise<Nothing> requireKept(TableEntry table, SortedSet<Bytes> keys) {
+        return keep(table, keys, WaitPolicy.SKIP_LOCKED)
+                .map(newest -> {
+                    if (newest.present().size() < keys.size()) throw conflict("a locked row");
+                    return Nothing.NOTHING;
+                });
+    }
+
+    /// Locks with [LockMode#KEY_SHARED]. It is no read of the transaction, and leaves the snapshot
+    /// alone.
+    private Promise<KeptKeys> keep(TableEntry table, Collection<Bytes> keys, WaitPolicy policy) {
+        var kept = new KeptKeys(new TreeSet<>(), new ArrayList<>());
+        TreeSet<Bytes> missing = new TreeSet<>(keys);
         return Promise.repeat(() -> {
-            if (keys.isEmpty()) return Promise.of(Optional.of(Nothing.NOTHING));
-            List<Bytes> asked = takeBatch(keys);
+            if (missing.isEmpty()) return Promise.of(Optional.of(kept));
             return locks.lock(
                             table.id(),
-                            new RowsToRead.Keys(asked),
+                            new RowsToRead.Keys(takeBatch(missing)),
                             ReadTime.atLeast(latestRead),
                             LockMode.KEY_SHARED,
-                            WaitPolicy.SKIP_LOCKED,
+                            policy,
                             HybridTime.ZERO)
                     .map(outcome -> {
                         RowsRead read = (RowsRead) done(outcome).result();
-                        keys.addAll(read.unread());
-                        if (read.rows().size() + read.unread().size() < asked.size())
-                            throw conflict("a locked row");
+                        read.rows().forEach(row -> kept.present().add(row.key()));
+                        kept.skipped().addAll(read.skipped());
+                        missing.addAll(read.unread());
                         return Optional.empty();
                     });
         });

@@ -80,7 +80,12 @@ public record CellIndex(TableDefinition table, IndexDefinition stored, int colum
             IndexDefinition.Part part = stored.parts().get(i);
             Object value = fields.value(table.column(part.column()));
             if (!stored.method().isInverted())
-                KeyEncoding.write(whole, types.get(i), value, part.descending(), part.nullsFirst());
+                KeyEncoding.write(
+                        whole,
+                        part.keyType(types.get(i)),
+                        value,
+                        part.descending(),
+                        part.nullsFirst());
             else if (value != null)
                 keys.addAll(InvertedPart.of(stored, types).get(i).keysOf(value));
         }

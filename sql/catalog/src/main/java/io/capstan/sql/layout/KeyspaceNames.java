@@ -3,6 +3,8 @@ package io.capstan.sql.layout;
 import io.capstan.sql.store.Keyspace;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The names of the keyspaces that SQL creates. A database exists if its keyspace `sql.NAME` does.
@@ -17,7 +19,22 @@ public final class KeyspaceNames {
     private static final String DIRECTORY = ".directory_";
     private static final Pattern DATABASE_NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
 
+    private static final Pattern DRAFT = Pattern.compile("sql\\.\\.draft_(\\d{1,18})_\\w+");
+
     private KeyspaceNames() {}
+
+    /// Stands for the name of a database while that is being created.
+    public static String draft(long unixMicros, long random) {
+        return ".draft_" + unixMicros + "_" + Long.toHexString(random);
+    }
+
+    /// Empty unless it is the keyspace of a [#draft].
+    public static OptionalLong draftedAtMicros(String keyspace) {
+        Matcher draft = DRAFT.matcher(keyspace);
+        return draft.matches()
+                ? OptionalLong.of(Long.parseLong(draft.group(1)))
+                : OptionalLong.empty();
+    }
 
     public static boolean isValidDatabaseName(String name) {
         return DATABASE_NAME.matcher(name).matches();

@@ -23,13 +23,23 @@ public record Index(
         List<Part> opposite =
                 parts.stream()
                         .map(part ->
-                                new Part(part.column(), !part.descending(), !part.nullsFirst()))
+                                new Part(
+                                        part.column(),
+                                        !part.descending(),
+                                        !part.nullsFirst(),
+                                        part.ignoresLocale()))
                         .toList();
         return new Index(name, opposite, primary, unique, ordered, !backward);
     }
 
     /// One column of the key, by its position in the table's rows; -1 for an expression.
-    public record Part(int column, boolean descending, boolean nullsFirst) {
+    ///
+    /// @param ignoresLocale whether it sorts by code point, although its values do not
+    public record Part(int column, boolean descending, boolean nullsFirst, boolean ignoresLocale) {
+        public Part(int column, boolean descending, boolean nullsFirst) {
+            this(column, descending, nullsFirst, false);
+        }
+
         public boolean isExpression() {
             return column < 0;
         }

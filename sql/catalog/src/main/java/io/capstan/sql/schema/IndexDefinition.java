@@ -1,5 +1,7 @@
 package io.capstan.sql.schema;
 
+import io.capstan.sql.type.Collation;
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -77,6 +79,20 @@ public record IndexDefinition(
 
         public Part withKey(int newColumn, @Nullable StoredExpression newExpression) {
             return new Part(newColumn, newExpression, descending, nullsFirst, operatorClass);
+        }
+
+        /// The type in whose order the part keeps values of this one. The classes for patterns
+        /// ignore the locale of the database. They follow any other collation, as in the keys of
+        /// release 0.3.
+        public SqlType keyType(SqlType type) {
+            Collation collation = type.collation();
+            return collation != null
+                            && collation.isDefault()
+                            && !collation.isByCodePoints()
+                            && operatorClass.servesPatterns()
+                            && (type.is(SqlType.TEXT) || type.is(SqlType.VARCHAR))
+                    ? type.withCollation(null)
+                    : type;
         }
 
         public static Part ascending(int column) {

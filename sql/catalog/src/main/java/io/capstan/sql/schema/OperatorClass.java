@@ -10,6 +10,10 @@ import io.capstan.core.wire.WireWriter;
 public record OperatorClass(IndexMethod method, String name, boolean isDefault) {
     public static final OperatorClass ORDERED = new OperatorClass(IndexMethod.BTREE, "", true);
 
+    boolean servesPatterns() {
+        return method == IndexMethod.BTREE && name.endsWith("_pattern_ops");
+    }
+
     static OperatorClass read(WireReader in) {
         return new OperatorClass(
                 FieldCodec.readConstant(in, IndexMethod.values()), in.text(), in.bool());

@@ -120,7 +120,9 @@ public interface KvTransaction {
     /// for conflicting locks.
     ///
     /// Above READ COMMITTED, a value newer than the snapshot moves the snapshot forward if nothing
-    /// read so far has changed, and is a `SERIALIZATION` failure otherwise.
+    /// read so far has changed, and is a `SERIALIZATION` failure otherwise. But under snapshot
+    /// isolation, [LockMode#KEY_SHARED] gives the values of the snapshot, and fails if a row is
+    /// gone.
     List<@Nullable Bytes> lockAll(String keyspace, List<Bytes> keys, LockMode mode);
 
     /// [#lockAll] for one key.

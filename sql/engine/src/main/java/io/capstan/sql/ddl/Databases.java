@@ -9,10 +9,10 @@ import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
-import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.DatabaseAccess;
+import io.capstan.sql.table.transaction.DatabaseCreation;
 import io.capstan.sql.table.transaction.DatabaseRename;
 import io.capstan.sql.table.transaction.StoredLocale;
 import java.util.Optional;
@@ -29,25 +29,19 @@ record Databases(SchemaEdit edit) {
         boolean hasLanguage = locale.collation() != null;
         if (hasLanguage)
             edit.database().store().require(Feature.DATABASE_LOCALES, "a database with a locale");
-        Database.create(edit.database().store(), name);
-        if (hasLanguage) setLocale(name, locale);
-        owner.ifPresent(
-                list -> new DatabaseAccess(name).changeSeparately(edit.database(), _ -> list));
-    }
-
-    private void setLocale(String name, DatabaseLocale locale) {
-        try {
-            StoredLocale.write(edit.database().named(name), locale);
-        } catch (KvException | SqlException failure) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "database \""
-                                    + name
-                                    + "\" exists, but may lack its locale: "
-                                    + failure.getMessage(),
-                            failure)
-                    .withHint("Drop it, and create it again.");
+        if (!hasLanguage && owner.isEmpty()) {
+            Database.create(edit.database().store(), name);
+            return;
         }
+        DatabaseCreation.run(
+                edit.database(),
+                name,
+                edit.context().functions().randomLong(),
+                draft -> {
+                    if (hasLanguage) StoredLocale.write(draft, locale);
+                    owner.ifPresent(list ->
+                            new DatabaseAccess(draft.name()).changeSeparately(draft, _ -> list));
+                });
     }
 
     void rename(String name, String newName) {

@@ -72,13 +72,14 @@ record IndexMethods(SchemaEdit edit, IndexMethod method) {
                 changed =
                         changed.with(
                                 index.copy(
-                                        index.oid(),
-                                        index.name(),
-                                        index.kind(),
-                                        index.constraintOid(),
-                                        index.storageId(),
-                                        parts,
-                                        index.predicate()));
+                                                index.oid(),
+                                                index.name(),
+                                                index.kind(),
+                                                index.constraintOid(),
+                                                index.storageId(),
+                                                parts,
+                                                index.predicate())
+                                        .with(index.state()));
         }
         return changed;
     }
@@ -91,8 +92,8 @@ record IndexMethods(SchemaEdit edit, IndexMethod method) {
         return found;
     }
 
-    /// Text is ordered by bytes anyway, so a class only shows in the definition. Older clusters
-    /// cannot store it, and do without.
+    /// A class changes the keys only in a database with a locale. Older clusters have none, cannot
+    /// store a class, and do without.
     private OperatorClass ordered(SqlType type, @Nullable String name) {
         String own = OperatorClasses.inputsFor(type).getFirst().replace("any", "") + "_ops";
         OperatorClass found =

@@ -36,7 +36,8 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
         NewColumns.requireStorable(column.name(), type);
         TableDefinition indexed = IndexMethods.afterTypeChange(edit, table, column.withType(type));
         StorageUpdate.ValueSource conversion = using == null ? cast(type) : evaluation(using, type);
-        boolean keepsRows = using == null && keepsValues(type) && !isUsedInExpression();
+        boolean keepsRows =
+                using == null && keepsValues(type) && keepsKeys(type) && !isUsedInExpression();
         TableColumn changed =
                 column.withType(type).withMissingValue(keepsRows ? column.missingValue() : null);
         edit.put(indexed.with(changed));
@@ -102,6 +103,14 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
                 || (type.is(SqlType.VARCHAR) && old.typmod() >= 0 && type.typmod() >= old.typmod());
     }
 
+    private boolean keepsKeys(SqlType type) {
+        return table.indexes().stream()
+                .flatMap(index -> index.parts().stream())
+                .filter(part -> part.column() == column.number())
+                .allMatch(part ->
+                        Collation.areAlike(part.keyType(column.type()), part.keyType(type)));
+    }
+
     private boolean isUsedInExpression() {
         return table.indexes().stream()
                 .anyMatch(index -> !index.isSimple() && index.uses(column.number()));
@@ -154,7 +163,7 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
                                                                 expressions.boundAgain(old),
                                                                 Clause.INDEX_EXPRESSION),
                                                 "expression"));
-        for (IndexDefinition index : table.indexes())
+        for (IndexDefinition index : edit.table(table.oid()).indexes())
             changed = changed.with(index.mapExpressions(rebind));
         edit.put(changed);
     }

@@ -28,6 +28,7 @@ import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.statistics.StatisticsCache;
 import io.capstan.sql.table.transaction.CatalogCache;
 import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.DatabaseCreation;
 import io.capstan.sql.table.transaction.IndexFilling;
 import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.StorageCleaner;
@@ -145,6 +146,7 @@ public final class Engine {
     /// this now and then in the background; after a [KvException], the next call goes on. Returns
     /// whether all is removed.
     public boolean removeUnusedStorage(KvDatabase store, WaitLimit limit) {
+        DatabaseCreation.dropAbandonedDrafts(store, environment.unixMicros());
         boolean finished = true;
         for (Database database : databases(store, limit)) {
             finished &= new StorageCleaner(database, environment.minRowsToClear()).run();

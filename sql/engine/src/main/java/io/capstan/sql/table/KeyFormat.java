@@ -10,6 +10,7 @@ import io.capstan.sql.store.KvScan;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,11 @@ public record KeyFormat(int storageId, List<IndexDefinition.Part> parts, List<Sq
                     to,
                     Math.clamp(expectedRows, 1, KvCursor.MAX_PAGE_ROWS));
         }
+    }
+
+    public KeyFormat {
+        types = new ArrayList<>(types);
+        for (int i = 0; i < types.size(); i++) types.set(i, parts.get(i).keyType(types.get(i)));
     }
 
     /// The format of an index on plain columns.

@@ -21,7 +21,7 @@ record KeyShareLocks(StoredTable table, RowStore store, TableContext context) {
     /// A row whose unique keys have changed this often in a row is a conflict.
     private static final int MAX_ROUNDS = 20;
 
-    /// The newest values of the rows; null for one that is absent or skipped.
+    /// The values that the rows' locks give; null for one that is absent or skipped.
     List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
         List<@Nullable Bytes> values = new ArrayList<>(store.lock(keys, lock));
         for (Index index : table.indexes())

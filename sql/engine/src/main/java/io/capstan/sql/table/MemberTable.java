@@ -87,7 +87,9 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner, Invert
                                     .findFirst()
                                     .orElse(-1);
             if (position < 0 && !part.isExpression()) return Optional.empty();
-            parts.add(new Index.Part(position, part.descending(), part.nullsFirst()));
+            parts.add(
+                    new Index.Part(
+                            position, part.descending(), part.nullsFirst(), part.ignoresLocale()));
         }
         return Optional.of(
                 new Index(index.name(), parts, index.primary(), index.unique(), index.ordered()));

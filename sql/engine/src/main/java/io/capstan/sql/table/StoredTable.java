@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A table's definition in the form that queries use. Its own columns are followed by
@@ -166,7 +167,7 @@ public final class StoredTable
     }
 
     private void addIndex(IndexDefinition index) {
-        indexes.add(describe(index));
+        indexes.add(describe(index, i -> definition.column(index.parts().get(i).column()).type()));
         keyFormats.put(index.name(), KeyFormat.of(definition, index));
     }
 
@@ -211,7 +212,8 @@ public final class StoredTable
                             ? Constant.TRUE
                             : scope.condition(index.predicate(), Clause.INDEX_PREDICATE)
                                     .expression();
-            var computed = new ComputedIndex(describe(index), keys, predicate);
+            var computed =
+                    new ComputedIndex(describe(index, i -> keys.get(i).type()), keys, predicate);
             List<SqlType> types = keys.stream().map(Expression::type).toList();
             if (!index.method().isInverted()) computedIndexes.add(computed);
             else if (computed.index().ordered())
@@ -224,15 +226,17 @@ public final class StoredTable
         }
     }
 
-    private Index describe(IndexDefinition index) {
-        List<Index.Part> parts =
-                index.parts().stream()
-                        .map(part ->
-                                new Index.Part(
-                                        definition.position(part.column()),
-                                        part.descending(),
-                                        part.nullsFirst()))
-                        .toList();
+    private Index describe(IndexDefinition index, IntFunction<SqlType> typeOfPart) {
+        List<Index.Part> parts = new ArrayList<>();
+        for (IndexDefinition.Part part : index.parts()) {
+            SqlType type = typeOfPart.apply(parts.size());
+            parts.add(
+                    new Index.Part(
+                            definition.position(part.column()),
+                            part.descending(),
+                            part.nullsFirst(),
+                            !part.keyType(type).equals(type)));
+        }
         return new Index(
                 index.name(),
                 parts,

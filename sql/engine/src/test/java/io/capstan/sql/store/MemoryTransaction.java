@@ -219,6 +219,7 @@ final class MemoryTransaction implements KvTransaction {
         long newest = database.read(address, database.time).time();
         if (mode == LockMode.KEY_SHARED) {
             if (!locked.containsKey(address)) undo.add(() -> database.locks.release(this, address));
+            if (isolation == Isolation.SNAPSHOT) return keptValue(address);
         } else if (locked.putIfAbsent(address, newest) == null) {
             undo.add(() -> {
                 locked.remove(address);
@@ -231,6 +232,13 @@ final class MemoryTransaction implements KvTransaction {
             snapshot = database.time;
         }
         return value(address, database.time);
+    }
+
+    private @Nullable Bytes keptValue(Address address) {
+        Bytes seen = get(address.keyspace(), address.key());
+        if (seen != null && value(address, database.time) == null)
+            throw new KvException(KvException.Kind.SERIALIZATION, "a locked row is gone");
+        return seen;
     }
 
     @Override

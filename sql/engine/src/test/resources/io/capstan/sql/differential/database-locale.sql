@@ -55,3 +55,28 @@ select pg_get_viewdef('v'), pg_collation_for('a'::text);
 select indexdef from pg_indexes where tablename = 't';
 select attname, attcollation from pg_attribute where attrelid = 't'::regclass and attnum > 0;
 select column_name, collation_name from information_schema.columns where table_name = 't';
+-- A name has the collation C, which prevails over that of the database.
+create table names (n name primary key, x text unique);
+insert into names values ('a', 'B'), ('B', 'a');
+select n < x, x < n, n::text < x, n || '' < x, greatest(n, x), x < any (array[n]), (n, 1) < (x, 1), n collate "default" < x, x::name < 'B'::text from names;
+select current_database() < 'Z'::text, current_schema::text < 'Z', pg_collation_for(n), pg_collation_for(lower(n)) from names;
+select n from names order by n::text; -- ordered
+select n from names union select x from names order by 1; -- ordered
+select a.n, b.n from names a join names b on a.n = b.x where a.n > 'B'::text;
+select column_name, collation_name from information_schema.columns where table_name = 'names';
+-- Keys by code point.
+create table coded (w text, n int) partition by range (w);
+create table coded1 partition of coded for values from ('a') to ('az');
+create table coded2 partition of coded default;
+create unique index on coded (w text_pattern_ops);
+insert into coded values ('a'), ('Ab'), ('aä'), ('B');
+insert into coded values ('B') on conflict (w) do update set n = 1 returning *;
+create table refers (w text references coded (w));
+insert into refers values ('Ab');
+insert into refers values ('ab');
+delete from coded where w = 'Ab';
+select w from coded where w like 'a%' order by w; -- ordered
+select w from coded where w in ('B'::name, 'a') order by w; -- ordered
+create index on coded using hash (n);
+alter table coded alter n type bigint;
+select w from coded where n = 1;

@@ -3,6 +3,7 @@ package io.capstan.sql.plan;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,29 @@ final class Columns {
         return one.is(other)
                 || (one.isInteger() && other.isInteger())
                 || (isPlainText(one) && isPlainText(other));
+    }
+
+    /// Whether it is text that is equal only to the same characters, in whichever order it sorts.
+    static boolean isDeterministicText(SqlType type) {
+        Collation collation = type.collation();
+        return isPlainText(type) && (collation == null || collation.hasPlainEquality());
+    }
+
+    /// The same text without the casts that change at most its order.
+    static Expression uncollated(Expression expression) {
+        return expression instanceof Conversion conversion
+                        && conversion.cast().keepsValue()
+                        && isDeterministicText(conversion.type())
+                        && isDeterministicText(conversion.operand().type())
+                ? uncollated(conversion.operand())
+                : expression;
+    }
+
+    /// The value with the collation of this type.
+    static Expression collatedLike(SqlType type, Expression value) {
+        return Collation.areAlike(type, value.type())
+                ? value
+                : Conversion.collating(uncollated(value), type.collation(), CastContext.IMPLICIT);
     }
 
     static boolean isPlainText(SqlType type) {

@@ -16,6 +16,7 @@ import io.capstan.sql.expression.Substitution;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Index;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -47,16 +48,21 @@ public record ComputedIndex(Index index, List<Expression> keys, Expression predi
         List<KeyPart> parts = new ArrayList<>();
         for (Index.Part part : index.parts()) {
             Expression key = keys.get(parts.size());
-            parts.add(
+            KeyPart value =
                     part.isExpression()
-                            ? new KeyPart.OfExpression(
-                                    Expressions.comparableText(key),
-                                    key.type(),
-                                    source,
-                                    assumptions)
-                            : new KeyPart.OfColumn(source.columns().get(part.column())));
+                            ? keyPart(key, source, assumptions)
+                            : new KeyPart.OfColumn(source.columns().get(part.column()));
+            parts.add(value.storedAs(part));
         }
         return parts;
+    }
+
+    private static KeyPart keyPart(Expression key, Source.Stored source, Assumptions assumptions) {
+        Expression text = Columns.uncollated(key);
+        return Collation.areAlike(text.type(), key.type())
+                ? new KeyPart.OfExpression(
+                        Expressions.comparableText(key), key.type(), source, assumptions)
+                : new KeyPart.Collated(keyPart(text, source, assumptions), key.type());
     }
 
     /// The conditions on the predicate's columns, if they prove that the index has all wanted rows.

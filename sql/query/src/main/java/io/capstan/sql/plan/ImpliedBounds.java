@@ -34,15 +34,16 @@ final class ImpliedBounds {
                 : List.of();
     }
 
-    /// `LIKE 'ab%'` lies between 'ab' and 'ac', if text is ordered by its bytes.
+    /// `LIKE 'ab%'` lies between 'ab' and 'ac', in the order of code points.
     private static List<Comparison> ofPattern(Call call, Assumptions assumptions) {
-        Expression subject = call.operands().getFirst();
+        Expression text = call.operands().getFirst();
         var start = new PrefixBound(call.function().name(), call.operands().getLast(), false);
-        if (!Columns.sortAlike(subject.type(), SqlType.TEXT)
+        if (!Columns.isDeterministicText(text.type())
                 || !Assumptions.isFixed(start.pattern())
                 || !assumptions.proves(
                         "prefix", start, execution -> start.evaluate(execution) != null))
             return List.of();
+        Expression subject = Columns.collatedLike(SqlType.TEXT, text);
         return List.of(
                 new Comparison(subject, ">=", start),
                 new Comparison(

@@ -100,7 +100,7 @@ final class IndexMatch {
             Planner planner, Source.Stored source, Index index, List<Conjunct> conditions) {
         List<KeyPart> parts = new ArrayList<>(index.parts().size());
         for (Index.Part part : index.parts())
-            parts.add(new KeyPart.OfColumn(source.columns().get(part.column())));
+            parts.add(new KeyPart.OfColumn(source.columns().get(part.column())).storedAs(part));
         return new IndexMatch(planner, source, index, parts, conditions, List.of());
     }
 

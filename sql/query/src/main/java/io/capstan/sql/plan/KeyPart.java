@@ -4,6 +4,7 @@ import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.relation.Index;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 
@@ -14,6 +15,33 @@ sealed interface KeyPart {
     boolean matches(Expression expression);
 
     boolean mayOccurIn(Conjunct condition);
+
+    /// Whether the expression has the part's values, perhaps in another order. That is enough for
+    /// `=`.
+    default boolean hasValuesOf(Expression expression) {
+        return matches(expression)
+                || (Columns.isDeterministicText(type())
+                        && Columns.isDeterministicText(expression.type())
+                        && matches(Columns.collatedLike(type(), expression)));
+    }
+
+    /// In the order in which the index stores it.
+    default KeyPart storedAs(Index.Part part) {
+        return part.ignoresLocale() ? new Collated(this, type().withCollation(null)) : this;
+    }
+
+    /// Text that the index sorts by another collation than its own. Both are deterministic.
+    record Collated(KeyPart text, SqlType type) implements KeyPart {
+        @Override
+        public boolean matches(Expression expression) {
+            return Columns.sortAlike(expression.type(), type) && text.hasValuesOf(expression);
+        }
+
+        @Override
+        public boolean mayOccurIn(Conjunct condition) {
+            return text.mayOccurIn(condition);
+        }
+    }
 
     /// A column of the table.
     record OfColumn(SlotValue column) implements KeyPart {

@@ -21,8 +21,8 @@ public final class Leakproof {
 
     /// `row` has the slots of the hidden row.
     public static boolean isSafe(Expression expression, BitSet row) {
-        if (!Expressions.slots(expression).intersects(row) || Columns.plain(expression) != null)
-            return true;
+        if (!Expressions.slots(expression).intersects(row)
+                || Columns.plain(Columns.uncollated(expression)) != null) return true;
         boolean isHarmless =
                 switch (expression) {
                     case LogicalExpression _ -> true;

@@ -76,13 +76,16 @@ final class Restrictions {
         if (comparison != null) {
             addComparison(comparison, condition);
         } else if (expression instanceof ArrayComparison any && isMembership(any)) {
-            addEquality(new KeyValues.AnyOf(any.array()), condition, any);
+            addEquality(
+                    new KeyValues.AnyOf(Columns.collatedLike(column.type(), any.array())),
+                    condition,
+                    any);
         } else if (expression instanceof LogicalExpression.Is test
                 && test.expected() == null
 
                 // A row of nulls IS NULL too, but has another key.
                 && !test.operand().type().is(SqlType.RECORD)
-                && isColumn(test.operand())) {
+                && column.hasValuesOf(test.operand())) {
             if (test.negated()) bounding.add(condition);
             else addEquality(new KeyValues.Null(), condition, test);
         } else if (expression instanceof LogicalExpression.Or or) {
@@ -151,8 +154,10 @@ final class Restrictions {
         if (expression instanceof LogicalExpression.Not not && isColumn(not.operand()))
             return new Comparison(not.operand(), "=", new Constant(false, SqlType.BOOL));
         Comparison found = Comparison.of(expression, tableSlots);
+        if (found != null && found.isEquality())
+            return canLookUp(found.subject(), found.value().type()) ? found : null;
         return found != null
-                        && (found.isEquality() || found.isRange())
+                        && found.isRange()
                         && isColumn(found.subject())
                         && Columns.sortAlike(found.value().type(), column.type())
                 ? found
@@ -167,9 +172,15 @@ final class Restrictions {
     private boolean isMembership(ArrayComparison any) {
         return !any.all()
                 && any.operator().name().equals("=")
-                && isColumn(any.left())
-                && Columns.sortAlike(any.array().type().element(), column.type())
+                && canLookUp(any.left(), any.array().type().element())
                 && !Expressions.slots(any.array()).intersects(tableSlots);
+    }
+
+    private boolean canLookUp(Expression subject, SqlType value) {
+        return column.hasValuesOf(subject)
+                && (Columns.sortAlike(value, column.type())
+                        || (Columns.isDeterministicText(value)
+                                && Columns.isDeterministicText(column.type())));
     }
 
     private boolean isColumn(Expression expression) {

@@ -215,7 +215,7 @@ final class TablePlanner {
     }
 
     private static boolean cannotFail(Expression value) {
-        return Columns.plain(value) != null
+        return Columns.plain(Columns.uncollated(value)) != null
                 || value instanceof Constant
                 || value instanceof Parameter;
     }

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.Values;
 import io.capstan.sql.type.icu.IcuLocale;
 import java.util.List;
@@ -23,10 +24,13 @@ final class CollatedCalls {
     /// Literals and parameters have no collation before their call is resolved.
     static ResolvedCall withDefault(ResolvedCall call, @Nullable Collation ofDatabase) {
         if (ofDatabase == null
-                || call.argumentTypes().stream()
-                        .anyMatch(type -> type.collation() != null || type.is(SqlType.NAME)))
+                || call.argumentTypes().stream().anyMatch(type -> type.collation() != null))
             return call;
-        return adapt(call, ofDatabase);
+        List<SqlType> texts = call.argumentTypes().stream().filter(SqlType::isCollatable).toList();
+        boolean hasName =
+                (texts.isEmpty() ? List.of(call.resultType()) : texts)
+                        .stream().anyMatch(type -> type.kind() == TypeKind.NAME);
+        return adapt(call, hasName ? Collation.OF_NAMES : ofDatabase);
     }
 
     private static ResolvedCall adapt(ResolvedCall call, @Nullable Collation collation) {

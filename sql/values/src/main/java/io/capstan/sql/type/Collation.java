@@ -21,6 +21,10 @@ public record Collation(
         Derivation derivation) {
     public static final int DEFAULT_OID = 100;
 
+    /// That of the type `name` in a database with a locale.
+    public static final Collation OF_NAMES =
+            new Collation(950, "C", "\"C\"", null, true, Derivation.IMPLICIT);
+
     /// Of two collations that meet in an expression, the one with the later constant wins.
     public enum Derivation {
         /// That of a column or a domain.

@@ -314,11 +314,11 @@ public record SqlType(
                         kind, isArray, typmod, fields, relationOid, definition, domain, other);
     }
 
-    /// With the collation of its database, unless it has one. A `name` always sorts by code point.
+    /// With the collation of its database, unless it has one. A `name` gets `C` instead, which
+    /// prevails over that of the database.
     public SqlType orCollation(@Nullable Collation ofDatabase) {
-        return ofDatabase == null || collation != null || kind == TypeKind.NAME
-                ? this
-                : withCollation(ofDatabase);
+        if (ofDatabase == null || collation != null) return this;
+        return withCollation(kind == TypeKind.NAME ? Collation.OF_NAMES : ofDatabase);
     }
 
     /// Also for an [#unlinked] type, of which it is not known yet that it is text.

@@ -159,6 +159,11 @@ public final class Database {
                 : new Database(store, database, cache, waitLimit, this::unixMicros);
     }
 
+    /// Another database, whose catalog stays out of the node's cache.
+    Database uncached(String database) {
+        return new Database(store, database, new CatalogCache(), waitLimit, unixMicros);
+    }
+
     /// That of any database, read in a transaction of its own.
     public SqlCatalog newestCatalogOf(String database) {
         Database other = named(database);

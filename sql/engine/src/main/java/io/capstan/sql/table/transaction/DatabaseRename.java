@@ -48,12 +48,7 @@ public final class DatabaseRename {
 
     /// `through` is the database of the session that asks.
     public static void run(Database through, String from, String to) {
-        new DatabaseRename(sibling(through, from)).renameTo(to);
-    }
-
-    private static Database sibling(Database other, String name) {
-        return new Database(
-                other.store(), name, new CatalogCache(), other.waitLimit(), other::unixMicros);
+        new DatabaseRename(through.uncached(from)).renameTo(to);
     }
 
     private void renameTo(String name) {
@@ -143,7 +138,7 @@ public final class DatabaseRename {
     /// Returns whether the name is free. A built-in database exists as soon as somebody connects,
     /// so one without relations gives way.
     private boolean makeRoomFor(String name) {
-        Database other = sibling(database, name);
+        Database other = database.uncached(name);
         Optional<PinnedKeyspace> taken = store.pin(other.keyspace());
         if (taken.isEmpty()) return true;
         if (!KeyspaceNames.BUILT_IN_DATABASES.contains(name)

@@ -40,14 +40,13 @@ public final class StoredLocale {
         }
     }
 
-    /// For a database that was just created.
+    /// For the draft of a [DatabaseCreation].
     public static void write(Database database, DatabaseLocale locale) {
         database.runSeparately(separate -> {
             SqlCatalog found =
                     database.readCatalog(
                             separate, new CatalogLock(database, separate).acquireVersion());
             if (DatabaseLocale.of(found).equals(locale)) return;
-            if (found.version() != 0) throw DatabaseRename.duplicate(database.name());
             var _ = CatalogDifference.write(database, separate, found, found.with(locale));
             new StoredSettings(database.name())
                     .change(

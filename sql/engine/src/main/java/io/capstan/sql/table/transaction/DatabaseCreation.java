@@ -1,0 +1,58 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.PinnedKeyspace;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/// Creates a database that has rows from the start, for its locale or owner. No transaction can
+/// create a keyspace, so the rows go into a **draft**: a keyspace with a unique name that no
+/// database can have. One atomic rename makes it the database.
+///
+/// Invariant: a database has all of these rows or does not exist, wherever its creator stops.
+public final class DatabaseCreation {
+    /// The cleaner drops an older draft. If its statement still runs, that fails.
+    private static final Duration MAX_DRAFT_AGE = Duration.ofMinutes(10);
+
+    private DatabaseCreation() {}
+
+    /// `through` is the database of the session that asks.
+    public static void run(Database through, String name, long random, Consumer<Database> fill) {
+        KvDatabase store = through.store();
+        Database draft = through.uncached(KeyspaceNames.draft(through.unixMicros(), random));
+        Database.create(store, draft.name());
+        fill.accept(draft);
+        PinnedKeyspace filled = pin(store, draft.keyspace());
+        Bytes settings = filled.get(StorageKeys.SETTINGS);
+        String main = KeyspaceNames.ofDatabase(name);
+        if (!filled.rename(main)) {
+            filled.drop();
+            throw DatabaseRename.duplicate(name);
+        }
+        // The rename also reports success if the cleaner has dropped the draft.
+        if (!Objects.equals(settings, pin(store, main).get(StorageKeys.SETTINGS)))
+            throw DatabaseRename.duplicate(name);
+    }
+
+    private static PinnedKeyspace pin(KvDatabase store, String keyspace) {
+        return store.pin(keyspace)
+                .orElseThrow(() ->
+                        new KvException(
+                                KvException.Kind.SERIALIZATION,
+                                "the new database was dropped before it was complete; create it again"));
+    }
+
+    /// Drops them by name, which a draft loses when it becomes a database.
+    public static void dropAbandonedDrafts(KvDatabase store, long unixMicros) {
+        long oldestMicros = unixMicros - MAX_DRAFT_AGE.toMillis() * 1000;
+        for (Keyspace keyspace : store.keyspacesAtHand())
+            if (KeyspaceNames.draftedAtMicros(keyspace.name()).orElse(unixMicros) < oldestMicros)
+                store.dropKeyspace(keyspace.name());
+    }
+}
