@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /// The text of an `aclitem`, such as `ann=r*w/root`, and the functions on such values.
 final class AclText {
     private static final String NAME = "((?:\"(?:[^\"]|\"\")*+\"|[^=/\"\\s])*+)";
+    private static final Pattern PLAIN_NAME = Pattern.compile("\\w*");
     private static final Pattern ITEM =
             Pattern.compile(
                     "\\s*+(?:(?:group|user)\\s++)?"
@@ -65,7 +66,7 @@ final class AclText {
     }
 
     private static String quote(String name) {
-        return name.matches("\\w*") ? name : '"' + name.replace("\"", "\"\"") + '"';
+        return PLAIN_NAME.matcher(name).matches() ? name : '"' + name.replace("\"", "\"\"") + '"';
     }
 
     private static AclItem parse(String text, SessionRoles roles) {

@@ -18,10 +18,21 @@ import java.util.stream.Stream;
 /// function that SQL could name.
 final class OperatorTables {
     private record CastInfo(SqlType source, SqlType target, CastContext context, Cast cast) {
+        static final List<SqlType> TYPES =
+                SqlType.all().stream()
+                        .filter(type -> type.isStorable() && !type.isArray())
+                        .toList();
+        static final List<CastInfo> ALL =
+                TYPES.stream()
+                        .flatMap(source ->
+                                TYPES.stream()
+                                        .flatMap(target ->
+                                                OperatorTables.cast(source, target).stream()))
+                        .toList();
+
         int oid() {
             // `pg_dump` takes a cast with the oid of a user's object for one that it must create.
-            List<SqlType> types = scalarTypes().toList();
-            return 1 + types.indexOf(source) * types.size() + types.indexOf(target);
+            return 1 + TYPES.indexOf(source) * TYPES.size() + TYPES.indexOf(target);
         }
     }
 
@@ -55,15 +66,7 @@ final class OperatorTables {
     }
 
     private static SystemTable<?> pgCast() {
-        return inPgCatalog(
-                        "pg_cast",
-                        2605,
-                        _ ->
-                                scalarTypes()
-                                        .flatMap(source ->
-                                                scalarTypes()
-                                                        .flatMap(target ->
-                                                                cast(source, target).stream())))
+        return inPgCatalog("pg_cast", 2605, _ -> CastInfo.ALL.stream())
                 .column("oid", OID, CastInfo::oid)
                 .column("castsource", OID, row -> row.source().oid())
                 .column("casttarget", OID, row -> row.target().oid())
@@ -74,10 +77,6 @@ final class OperatorTables {
                         row -> Character.toLowerCase(row.context().name().charAt(0)))
                 .column("castmethod", CHAR, row -> row.cast().keepsValue() ? 'b' : 'f')
                 .build();
-    }
-
-    private static Stream<SqlType> scalarTypes() {
-        return SqlType.all().stream().filter(type -> type.isStorable() && !type.isArray());
     }
 
     /// Leaves out the casts to and from text, which every type has.

@@ -94,6 +94,7 @@ sealed interface RelationInfo extends SchemaMember {
 
         /// Those of the key, then the columns of INCLUDE.
         List<IndexDefinition.Part> allParts() {
+            if (traits().columns().isEmpty()) return definition.parts();
             return Stream.concat(
                             definition.parts().stream(),
                             traits().columns().stream().map(IndexDefinition.Part::ascending))

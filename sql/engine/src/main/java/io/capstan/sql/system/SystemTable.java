@@ -164,6 +164,8 @@ final class SystemTable<T> implements VirtualTable {
 
     /// The SQL standard shows truth values and the limits of sequences as text.
     private static Object sqlValue(SqlType type, Object value) {
+        // The most common values come before the switch, which is slow.
+        if (value instanceof String || (value instanceof Boolean && !type.isText())) return value;
         return switch (value) {
             case Boolean truth when type.isText() -> truth ? "YES" : "NO";
             case Number number when type.isText() -> number.toString();
