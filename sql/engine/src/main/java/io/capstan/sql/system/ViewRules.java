@@ -18,9 +18,9 @@ final class ViewRules {
 
     private static final long OID_OFFSET = 1L << 31;
 
-    /// The places in SQL that need a backslash, or tools would see a node, a list or a field there.
+    /// The places in SQL that need a backslash, or tools would see a list or a field there.
     private static final Pattern TREE_SYNTAX =
-            Pattern.compile("(?=[{}])|(?<=\\()(?=[({},]|<>)|(?=:(targetList|resno|resorig))");
+            Pattern.compile("(?<=\\()(?=[({},]|<>)|(?=:(targetList|resno|resorig))");
 
     private ViewRules() {}
 
@@ -49,7 +49,12 @@ final class ViewRules {
                             ++number,
                             Integer.toUnsignedLong(column.tableOid()),
                             column.columnNumber()));
-        String sql = TREE_SYNTAX.matcher(view.definition().sql()).replaceAll("\\\\");
+        String sql =
+                TREE_SYNTAX
+                        .matcher(view.definition().sql())
+                        .replaceAll("\\\\")
+                        .replace("{", "\\{")
+                        .replace("}", "\\}");
         return "({QUERY :sql " + sql + " :commandType 1 :targetList " + targets + "})";
     }
 

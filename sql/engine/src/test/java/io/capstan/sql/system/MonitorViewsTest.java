@@ -47,9 +47,9 @@ final class MonitorViewsTest {
     @Test
     void theSqlOfAViewAddsNoNodesToItsTree() {
         var db = new TestDatabase();
-        db.execute("create view v as select ((1)) a, '{} :resno 2' b");
+        db.execute("create view v as select ((1)) a, '({}( :resno 2' b");
         assertThat(db.rows("select ev_action from pg_rewrite").getFirst())
-                .contains(" :sql select (\\(1)) a, '\\{\\} \\:resno 2' b :");
+                .contains(" :sql select (\\(1)) a, '(\\\\{\\}( \\:resno 2' b :");
     }
 
     @ParameterizedTest
