@@ -64,6 +64,7 @@ final class DifferentialTest {
     void connect() throws Exception {
         postgres = new PostgresConnection(requireNonNull(server).socketFile(), "postgres");
         postgres.run("DROP SCHEMA public CASCADE; CREATE SCHEMA public");
+        capstan.store().scanInSmallParts(SEED);
     }
 
     @AfterEach
@@ -79,6 +80,7 @@ final class DifferentialTest {
 
         assertNoDifferences();
         assertThat(errorCount).as("statements that fail in PostgreSQL").isLessThan(COUNT / 2);
+        assertThat(capstan.store().programsRun()).isGreaterThan(COUNT / 10);
     }
 
     @Test

@@ -13,16 +13,13 @@ import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
+import io.capstan.core.random.Randomness;
 import io.capstan.core.request.RequestLimits;
-import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.PartitionLayout;
-import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
-import io.capstan.core.transaction.KeyRanges;
-import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -30,14 +27,17 @@ import io.capstan.sql.notification.Inbox;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.Spliterators;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// The port in memory, with versioned rows and locks that block. Any number of threads and sessions
@@ -66,7 +66,9 @@ public final class MemoryKvDatabase implements KvDatabase {
     long roundTrips;
     public long uncheckedReads;
     long rowsRead;
-    boolean scansInParts;
+    private long programsRun;
+    private boolean scansInParts;
+    private @Nullable Randomness cuts;
     public volatile CommitProtocol lastCommitProtocol = CommitProtocol.TWO_PHASE;
     int maxRows = KvTransaction.MAX_ROWS;
 
@@ -75,15 +77,38 @@ public final class MemoryKvDatabase implements KvDatabase {
         return roundTrips;
     }
 
-    /// How many rows and index entries transactions have asked for by key, or got from scans.
+    /// How many rows and index entries transactions have asked for by key, or had scans examine.
     public synchronized long rowsRead() {
         return rowsRead;
     }
 
-    /// From now on, a READ COMMITTED transaction without writes reads ordered keyspaces as it would
-    /// at shards: backwards too, and many ranges at once. It runs no programs.
+    /// How many parts of scans a program has answered.
+    public synchronized long programsRun() {
+        return programsRun;
+    }
+
+    /// From now on, transactions read ordered keyspaces as they would at shards: with programs,
+    /// backwards too, and many ranges at once.
     public synchronized void scanInParts() {
         scansInParts = true;
+        cuts = null;
+    }
+
+    /// The same with first pages and parts that mostly end after a few rows, as at the end of a
+    /// shard. So small tables take the paths of large ones.
+    public synchronized void scanInSmallParts(long seed) {
+        scansInParts = true;
+        cuts = new Randomness(seed);
+    }
+
+    synchronized boolean scansAtShards(String keyspace) {
+        return scansInParts && content(keyspace).keyspace().ordered();
+    }
+
+    KvScan shortened(KvScan scan) {
+        return cuts == null || scan.continuation() != null || cuts.chance(0.2)
+                ? scan
+                : new KvScan(scan.keyspace(), scan.from(), scan.to(), 1, null);
     }
 
     public synchronized void limitTransactionsTo(int rows) {
@@ -361,40 +386,32 @@ public final class MemoryKvDatabase implements KvDatabase {
     }
 
     TransactionResult.PartRead part(String keyspace, RowsToRead.Part part, long at) {
-        List<Row> rows = new ArrayList<>();
-        KeyRange covered = KeyRanges.span(part.ranges());
-        for (KeyRange range : part.backward() ? part.ranges().reversed() : part.ranges()) {
-            var stored =
-                    range(
-                            content(keyspace).rows(),
-                            new KvScan(keyspace, range.from(), range.until(), 1, null),
-                            null);
-            for (var row : (part.backward() ? stored.reversed() : stored).entrySet()) {
-                Bytes value = asOf(row.getValue(), at).value();
-                if (rows.size() == Math.min(part.limit(), part.maxExamined()))
-                    return answer(
-                            part,
-                            rows,
-                            part.backward()
-                                    ? new KeyRange(rows.getLast().key(), covered.until())
-                                    : new KeyRange(covered.from(), row.getKey()));
-                if (value != null)
-                    rows.add(new Row(row.getKey(), value, HybridTime.ZERO, Bytes.EMPTY));
-            }
-        }
-        return answer(part, rows, covered);
+        var rows =
+                new MemoryPart(
+                        part,
+                        cuts == null ? Integer.MAX_VALUE : 1 << cuts.below(9),
+                        range -> rowsIn(keyspace, range, part.backward(), at));
+        TransactionResult.PartRead answer = rows.read();
+        rowsRead += rows.examined();
+        if (!answer.output().isEmpty()) programsRun++;
+        return answer;
     }
 
-    private TransactionResult.PartRead answer(
-            RowsToRead.Part part, List<Row> rows, KeyRange covered) {
-        rowsRead += rows.size();
-        return new TransactionResult.PartRead(
-                new PageRead(part.keys(), covered, 0, rows.size()),
-                false,
-                rows,
-                Bytes.EMPTY,
-                List.of(),
-                List.of());
+    private Iterator<KvPage.Entry> rowsIn(
+            String keyspace, KeyRange keys, boolean backward, long at) {
+        var stored =
+                range(
+                        content(keyspace).rows(),
+                        new KvScan(keyspace, keys.from(), keys.until(), 1, null),
+                        null);
+        // The stream of a sub-map would first count its rows.
+        var rows = (backward ? stored.reversed() : stored).entrySet().iterator();
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows, 0), false)
+                .<KvPage.Entry>mapMulti((row, live) -> {
+                    Bytes value = asOf(row.getValue(), at).value();
+                    if (value != null) live.accept(new KvPage.Entry(row.getKey(), value));
+                })
+                .iterator();
     }
 
     /// The rows from the start of the scan's page to `end`, or to the end of the scan.

@@ -2,6 +2,8 @@ package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.request.TransactionResult.PartRead;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.LockMode;
@@ -146,23 +148,40 @@ final class MemoryTransaction implements KvTransaction {
 
     @Override
     public KvPage scan(KvScan scan) {
-        return page(scan, false);
+        synchronized (database) {
+            return page(database.shortened(scan), false);
+        }
     }
 
     @Override
     public boolean scansAtShards(String keyspace) {
-        return database.scansInParts
-                && isolation == Isolation.READ_COMMITTED
-                && writesTo(keyspace).isEmpty();
+        return database.scansAtShards(keyspace);
     }
 
     @Override
     public KvPendingPart startScan(String keyspace, RowsToRead.Part part) {
         synchronized (database) {
             roundTrip(snapshot);
-            var answer = Optional.of(database.part(keyspace, part, snapshot));
-            return () -> answer;
+            long askedAt = snapshot;
+            PartRead answer = database.part(keyspace, part, askedAt);
+            return () ->
+                    snapshot == askedAt
+                            ? Optional.of(accept(keyspace, part, answer))
+                            : Optional.empty();
         }
+    }
+
+    /// Only pages include the transaction's own writes.
+    private PartRead accept(String keyspace, RowsToRead.Part part, PartRead answer) {
+        KeyRange covered = answer.page().routingKeys();
+        var scan = new KvScan(keyspace, covered.from(), covered.until(), Integer.MAX_VALUE, null);
+        if (!MemoryKvDatabase.range(writesTo(keyspace), scan, null).isEmpty())
+            return PartRead.declined(part.keys(), covered);
+        synchronized (database) {
+            if (isolation != Isolation.READ_COMMITTED)
+                scanned.add(new ScannedPage(scan, database.page(scan, snapshot)));
+        }
+        return answer;
     }
 
     @Override
