@@ -3,12 +3,17 @@ package io.capstan.sql.expression;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.StatementContext;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that changes while one statement runs. Plans hold no state, so they can be reused.
 public final class Execution {
     /// A statement notices a cancel request or its deadline after at most this many steps.
     private static final int STEPS_PER_INTERRUPT_CHECK = 128;
+
+    /// Further long ORs of a statement are tested one alternative after the other.
+    private static final int MAX_HASHED_ORS = 32;
 
     private final StatementContext context;
     private final FunctionContext functions;
@@ -18,6 +23,7 @@ public final class Execution {
     private @Nullable MemoryBudget memory;
     private long operandBytes;
     private @Nullable ExecutionStatistics statistics;
+    private @Nullable List<HashedAlternatives> hashedOrs;
     private int steps;
 
     private boolean rowByRow;
@@ -48,6 +54,17 @@ public final class Execution {
 
     public void set(int slot, @Nullable Object value) {
         slots[slot] = value;
+    }
+
+    /// See [HashedAlternatives#candidates].
+    @SuppressWarnings("ReferenceEquality") // Comparing long lists would be slow.
+    List<Expression> candidatesAmong(List<Expression> alternatives, boolean nullMatters) {
+        if (alternatives.size() < HashedAlternatives.MIN_ALTERNATIVES) return alternatives;
+        if (hashedOrs == null) hashedOrs = new ArrayList<>();
+        for (HashedAlternatives each : hashedOrs)
+            if (each.alternatives == alternatives) return each.candidates(this, nullMatters);
+        if (hashedOrs.size() < MAX_HASHED_ORS) hashedOrs.add(new HashedAlternatives(alternatives));
+        return alternatives;
     }
 
     /// Counts one step of work. Every loop whose length depends on the data calls this.

@@ -55,7 +55,13 @@ public sealed interface LogicalExpression extends Expression {
     record Or(List<Expression> operands) implements LogicalExpression {
         @Override
         public @Nullable Object evaluate(Execution execution) {
-            return combine(operands, true, execution);
+            return combine(execution.candidatesAmong(operands, true), true, execution);
+        }
+
+        @Override
+        public boolean holds(Execution execution) {
+            return Objects.equals(
+                    combine(execution.candidatesAmong(operands, false), true, execution), true);
         }
 
         @Override

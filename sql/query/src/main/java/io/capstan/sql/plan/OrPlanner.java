@@ -37,6 +37,9 @@ record OrPlanner(
 
     private static final int MAX_ALTERNATIVES = 10_000;
 
+    /// In a longer OR, the indexes are compared only once for alternatives on the same columns.
+    private static final int MAX_COMPARED_ALTERNATIVES = 16;
+
     /// Each alternative is matched together with at most this many conditions outside its OR.
     private static final int MAX_OTHER_CONDITIONS = 32;
 
@@ -115,9 +118,13 @@ record OrPlanner(
         TableColumns keyed = withPrimaryKey();
         Map<Index, List<IndexMatch>> byIndex = new LinkedHashMap<>();
         List<CandidatePlan> reads = new ArrayList<>();
+        Map<List<BitSet>, IndexMatch> byColumns = new LinkedHashMap<>();
         for (Alternative alternative : alternatives) {
             planner.checkInterrupt();
-            Optional<IndexMatch> best = bestIndex(alternative);
+            Optional<IndexMatch> best =
+                    alternatives.size() > MAX_COMPARED_ALTERNATIVES
+                            ? usualIndex(alternative, byColumns)
+                            : bestIndex(alternative);
             Optional<InvertedMatch> search =
                     best.isPresent()
                             ? Optional.empty()
@@ -146,6 +153,22 @@ record OrPlanner(
         return columns;
     }
 
+    private Optional<IndexMatch> usualIndex(
+            Alternative alternative, Map<List<BitSet>, IndexMatch> byColumns) {
+        List<BitSet> columns = alternative.own().stream().map(Conjunct::slots).toList();
+        IndexMatch earlier = byColumns.get(columns);
+        if (earlier != null) {
+            IndexMatch same = earlier.under(alternative.all());
+            if (same.prefix.size() == earlier.prefix.size() && alternative.narrows(same))
+                return Optional.of(same);
+        }
+        Optional<IndexMatch> best = bestIndex(alternative);
+        // A partial index needs a proof for each alternative.
+        best.filter(match -> source.table().indexes().contains(match.index))
+                .ifPresent(match -> byColumns.put(columns, match));
+        return best;
+    }
+
     private Optional<IndexMatch> bestIndex(Alternative alternative) {
         return Stream.concat(
                         IndexMatch.ofPlainIndexes(planner, source, alternative.all()).stream(),
@@ -168,11 +191,11 @@ record OrPlanner(
                                         .map(part -> part.scan(columns, part.matched))
                                         .toList());
         double startup = parts.getFirst().trips(columns) * Costs.ROUND_TRIP + Costs.SEEK;
-        double rows = parts.stream().mapToDouble(IndexMatch::entries).sum();
+        double rows = Selectivity.ofEach(parts, IndexMatch::entries).sum();
         return CandidatePlan.of(
                 union,
                 Estimate.of(rows, result.width(), startup, startup)
-                        .plus(parts.stream().mapToDouble(part -> cost(part, columns)).sum()));
+                        .plus(Selectivity.ofEach(parts, part -> cost(part, columns)).sum()));
     }
 
     private CandidatePlan search(InvertedMatch match, TableColumns columns) {

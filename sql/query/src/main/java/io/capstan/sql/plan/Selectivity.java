@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the share of rows for which conditions hold. Different columns count as independent,
@@ -72,10 +74,7 @@ record Selectivity(Planner planner, Estimator estimator, BitSet own) {
         return switch (condition) {
             case LogicalExpression.And and -> ofAll(and.operands());
             case LogicalExpression.Or or ->
-                    1
-                            - or.operands().stream()
-                                    .mapToDouble(arm -> 1 - of(arm))
-                                    .reduce(1, (a, b) -> a * b);
+                    1 - ofEach(or.operands(), arm -> 1 - of(arm)).reduce(1, (a, b) -> a * b);
             case LogicalExpression.Not not -> tried(condition, 1 - of(not.operand()));
             case LogicalExpression.Is test when test.expected() == null ->
                     tried(condition, test.negated() ? 1 - RARE : RARE);
@@ -96,6 +95,24 @@ record Selectivity(Planner planner, Estimator estimator, BitSet own) {
             case Call call when call.operands().size() == 2 -> tried(condition, guess(call));
             default -> tried(condition, UNKNOWN);
         };
+    }
+
+    /// An estimate for each alternative of an OR. Of a long one only both ends are examined, and
+    /// the others get their median.
+    static <T> DoubleStream ofEach(List<T> alternatives, ToDoubleFunction<T> estimate) {
+        int skipped = alternatives.size() - MAX_EXAMINED_VALUES;
+        if (skipped <= 0) return alternatives.stream().mapToDouble(estimate);
+        int half = MAX_EXAMINED_VALUES / 2;
+        double[] examined =
+                Stream.concat(
+                                alternatives.stream().limit(half),
+                                alternatives.stream().skip((long) half + skipped))
+                        .mapToDouble(estimate)
+                        .sorted()
+                        .toArray();
+        return DoubleStream.concat(
+                DoubleStream.of(examined),
+                DoubleStream.generate(() -> examined[half]).limit(skipped));
     }
 
     private static double guess(Call call) {
