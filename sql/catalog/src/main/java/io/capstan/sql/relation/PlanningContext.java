@@ -1,5 +1,6 @@
 package io.capstan.sql.relation;
 
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,10 @@ public interface PlanningContext extends StatementContext {
 
     /// Fails with 42501 unless the user may call the routine.
     void requireExecute(int routineOid);
+
+    /// Whether the user may call the routine, and has the rights that its body needs. No refusal is
+    /// audited.
+    boolean mayRun(int routineOid, List<Need> needs, List<Integer> namedOids);
 
     /// Announces work that may take too long for the event loop.
     void requireThread();

@@ -46,6 +46,7 @@ public final class SessionAccess {
     private @Nullable String definer;
 
     private boolean isRestricted;
+    private boolean auditsRefusals = true;
     private Identity identity = Identity.FIRST;
     private @Nullable RoleGraph graphOfIdentity;
     private @Nullable Rights rights;
@@ -227,15 +228,39 @@ public final class SessionAccess {
     public void require(Need need) {
         Identity who = identityIn(need.viewOid());
         if (who.isSuperuser()) return;
+        require(need, who);
+        // A commit notices changes of the tables that it writes, but not of views.
+        if (need.viewOid() != 0 || need.relation() instanceof View)
+            session.transaction().verifyCatalog();
+    }
+
+    /// Whether a call would pass the checks of the routine and of its body.
+    public boolean mayRun(int routineOid, List<Need> needs, List<Integer> namedOids) {
+        auditsRefusals = false;
+        try {
+            requireExecute(routineOid);
+            namedOids.forEach(this::requireUsageFor);
+            for (Need need : needs) {
+                Identity who = identityIn(need.viewOid());
+                if (!who.isSuperuser()) require(need, who);
+            }
+            return true;
+        } catch (SqlException refusal) {
+            if (refusal.state() != SqlState.INSUFFICIENT_PRIVILEGE
+                    && refusal.state() != SqlState.SERIALIZATION_FAILURE) throw refusal;
+            return false;
+        } finally {
+            auditsRefusals = true;
+        }
+    }
+
+    private void require(Need need, Identity who) {
         require(need, rights().of(who));
         SqlCatalog later = session.laterCatalog();
         if (later != null && later.entry(need.relation().oid()).isPresent()) {
             require(need, rights().of(who).in(later));
             RowSecurityRules.requireSamePolicies(rights().of(who), later, need.relation());
         }
-        // A commit notices changes of the tables that it writes, but not of views.
-        if (need.viewOid() != 0 || need.relation() instanceof View)
-            session.transaction().verifyCatalog();
     }
 
     private void require(Need need, Rights held) {
@@ -416,6 +441,7 @@ public final class SessionAccess {
 
     /// A thread would meet the event loop's refusal again, so only a thread records it.
     public SqlException audited(SqlException refusal) {
+        if (!auditsRefusals) return refusal;
         database().waitLimit().requireThread();
         roles.policy().ifPresent(policy -> policy.auditRefusal(refusal.getMessage()));
         return refusal;

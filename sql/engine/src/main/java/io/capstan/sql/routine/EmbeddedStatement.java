@@ -34,6 +34,10 @@ public final class EmbeddedStatement extends Embedded {
         return syntax;
     }
 
+    public boolean hasPlan() {
+        return plan != null;
+    }
+
     /// Null unless the last plan was made for the present names and types.
     public RoutineSession.@Nullable CachedPlan cachedPlan(Frame frame) {
         return plan != null && isBoundFor(frame) ? plan : null;

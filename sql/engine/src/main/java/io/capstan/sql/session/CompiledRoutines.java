@@ -31,6 +31,11 @@ final class CompiledRoutines {
     private final Map<Integer, List<Compiled>> byOid = new LinkedHashMap<>();
     private @Nullable SqlCatalog catalog;
     private int count;
+    private final Runnable onForgetting;
+
+    CompiledRoutines(Runnable onForgetting) {
+        this.onForgetting = onForgetting;
+    }
 
     Compiled get(
             int oid,
@@ -41,6 +46,7 @@ final class CompiledRoutines {
         CatalogNamespace names = session.names();
         if (!names.catalog().equals(catalog) || count == MAX_BODIES) {
             byOid.clear();
+            onForgetting.run();
             count = 0;
             catalog = names.catalog();
         }

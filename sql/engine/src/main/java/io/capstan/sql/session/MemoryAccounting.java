@@ -37,11 +37,13 @@ final class MemoryAccounting {
 
     private final SessionMemory memory;
     private final Cursors cursors;
+    private final VariantMemory variants;
     private final PendingNotifications notifications;
     private final Set<StatementPortal> portals = new LinkedHashSet<>();
     private final SequencedMap<String, PreparedStatement> named = new LinkedHashMap<>();
     private final Map<PreparedStatement, Long> namedSizes = new LinkedHashMap<>();
     private long namedBytes;
+    private @Nullable PreparedStatement unnamed;
     private long unnamedBytes;
     private long cursorBytes;
 
@@ -59,6 +61,7 @@ final class MemoryAccounting {
         memory =
                 new SessionMemory(
                         CountedFiles.of(node, state.counters()), () -> heapBytes(state.started()));
+        variants = new VariantMemory(memory);
     }
 
     private static long heapBytes(@Nullable SqlTransaction transaction) {
@@ -67,6 +70,17 @@ final class MemoryAccounting {
 
     StatementMemory statement() {
         return memory.statement();
+    }
+
+    VariantMemory variants() {
+        return variants;
+    }
+
+    /// False for a statement that has been dropped, although a portal may still run it.
+    boolean keeps(PreparedStatement statement) {
+        return statement.equals(latest)
+                || statement.equals(unnamed)
+                || namedSizes.containsKey(statement);
     }
 
     boolean lacksForNow(long bytes) {
@@ -143,6 +157,8 @@ final class MemoryAccounting {
 
     /// A simple query takes the place of the unnamed statement.
     void dropUnnamed() {
+        if (unnamed != null) variants.release(unnamed);
+        unnamed = null;
         unnamedBytes = 0;
     }
 
@@ -183,7 +199,7 @@ final class MemoryAccounting {
         portals.removeIf(StatementPortal::hasEnded);
         cursorBytes = cursors.declaredBytes();
         long bytes = textBytes + namedBytes + unnamedBytes + cursorBytes;
-        bytes += notifications.sizeBytes();
+        bytes += notifications.sizeBytes() + variants.totalBytes();
         for (StatementPortal portal : portals) bytes += portal.heldBytes();
         memory.recount(bytes);
     }
@@ -193,11 +209,15 @@ final class MemoryAccounting {
             namedSizes.put(latest, latestBytes);
             namedBytes += latestBytes;
         } else if (latest != null) {
+            dropUnnamed();
+            unnamed = latest;
             unnamedBytes = latestBytes;
         }
         latest = null;
         if (namedSizes.size() <= named.size()) return;
         namedSizes.keySet().retainAll(new LinkedHashSet<>(named.values()));
+        variants.releaseIf(
+                owner -> owner instanceof PreparedStatement statement && !keeps(statement));
         namedBytes = namedSizes.values().stream().mapToLong(Long::longValue).sum();
     }
 

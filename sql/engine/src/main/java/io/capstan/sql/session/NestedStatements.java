@@ -215,9 +215,15 @@ final class NestedStatements {
         if (statement.syntax() instanceof Command.DeclareCursor
                 || statement.syntax() instanceof Command.Explain)
             return planWithValues(statement, frame);
+        // A computed text runs only once.
+        boolean hasRun = statement.hasPlan();
         Plan generic = genericPlan(statement, frame);
         return generic instanceof RowPlan rows
-                ? rows.variants().get(frame.values(), _ -> planWithValues(statement, frame))
+                ? rows.variants()
+                        .get(
+                                frame.values(),
+                                hasRun ? statement : null,
+                                _ -> planWithValues(statement, frame))
                 : generic;
     }
 

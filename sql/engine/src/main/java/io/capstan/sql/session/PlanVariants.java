@@ -5,6 +5,7 @@ import io.capstan.sql.type.UnreadValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The plans of one statement for different values of its parameters. The generic plan was made
@@ -13,15 +14,12 @@ final class PlanVariants {
     /// With more plans, the one that has not run for longest is dropped.
     private static final int MAX_PLANS = 8;
 
-    /// The same if they have more slots and parameters together, which take about 200 bytes each.
-    private static final int MAX_SIZE = 2_000;
-
     private final RowPlan generic;
     private final BoundStatement bound;
     private final SessionContext context;
 
     /// The last used first.
-    private final List<RowPlan> plans = new ArrayList<>();
+    private List<RowPlan> plans = new ArrayList<>();
 
     private RowPlan latest;
 
@@ -47,14 +45,37 @@ final class PlanVariants {
         return found;
     }
 
-    RowPlan get(@Nullable Object[] parameters, Function<@Nullable Object[], Plan> planner) {
+    /// `owner` is the statement, or null if it may never run again. A plan that is not kept counts
+    /// as memory of this run.
+    RowPlan get(
+            @Nullable Object[] parameters,
+            @Nullable Object owner,
+            Function<@Nullable Object[], Plan> planner) {
         RowPlan found = find(parameters);
         if (found != null) return found;
-        latest = (RowPlan) planner.apply(read(parameters));
-        plans.addFirst(latest);
-        if (plans.size() > Math.clamp(MAX_SIZE / (bound.size() + 1), 1, MAX_PLANS))
-            plans.removeLast();
-        return latest;
+        var fresh = (RowPlan) planner.apply(read(parameters));
+        if (owner == null || !keep(fresh, owner)) {
+            context.memory().chargePeak(fresh.sizeBytes());
+            latest = generic;
+        }
+        return fresh;
+    }
+
+    private boolean keep(RowPlan fresh, Object owner) {
+        VariantMemory memory = context.accounting().variants();
+        long fitting = Math.min(MAX_PLANS, memory.limitBytes() / fresh.sizeBytes());
+        if (fitting <= 0) return false;
+        List<RowPlan> kept =
+                Stream.concat(Stream.of(fresh), plans.stream()).limit(fitting).toList();
+        memory.charge(owner, this, kept.stream().mapToLong(RowPlan::sizeBytes).sum());
+        plans = new ArrayList<>(kept);
+        latest = fresh;
+        return true;
+    }
+
+    void clear() {
+        plans.clear();
+        latest = generic;
     }
 
     private @Nullable RowPlan fitting(@Nullable Object[] values) {

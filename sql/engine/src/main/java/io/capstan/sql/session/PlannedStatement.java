@@ -301,7 +301,12 @@ final class PlannedStatement implements PreparedStatement {
     /// The plan for the transaction's catalog, and for these values.
     Plan planFor(@Nullable Object[] parameters) {
         Plan generic = currentPlan();
-        if (generic instanceof RowPlan rows) return rows.variants().get(parameters, this::planWith);
+        if (generic instanceof RowPlan rows)
+            return rows.variants()
+                    .get(
+                            parameters,
+                            context.accounting().keeps(this) ? this : null,
+                            this::planWith);
         boolean needsValues =
                 !executesAnother()
                         && generic.rowPlan()

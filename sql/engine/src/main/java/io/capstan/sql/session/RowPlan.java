@@ -101,6 +101,10 @@ final class RowPlan implements Plan {
         return bound.parameterTypes();
     }
 
+    long sizeBytes() {
+        return bound.planBytes();
+    }
+
     Assumptions assumptions() {
         return bound.estimates().assumptions();
     }
@@ -329,7 +333,7 @@ final class RowPlan implements Plan {
 
     /// Whether the statistics of its tables have changed so much that it should be planned again.
     boolean isOutdated() {
-        return bound.estimates().areOutdated(context) || bound.hasOtherPolicies(context);
+        return bound.estimates().areOutdated(context) || bound.hasOtherRights(context);
     }
 
     List<String> explain(boolean showsCosts, @Nullable ExecutionStatistics analyzed) {

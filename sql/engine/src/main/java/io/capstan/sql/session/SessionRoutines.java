@@ -69,7 +69,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     private final SessionContext context;
     private final NestedStatements statements;
     private final HeldInserts held;
-    private final CompiledRoutines compiled = new CompiledRoutines();
+    private final CompiledRoutines compiled = new CompiledRoutines(this::releaseVariants);
     private final StackGuard stack = new StackGuard();
     private final List<Runnable> beforeEnd = new ArrayList<>();
     private final List<Frame> frames = new ArrayList<>();
@@ -211,7 +211,18 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                 new Program(
                         new Specialization(definition, List.of(), SqlType.VOID, definition.name()),
                         this);
-        var _ = held.<@Nullable Object>writeAfter(() -> program.call(this, new Object[0], null));
+        try {
+            var _ =
+                    held.<@Nullable Object>writeAfter(
+                            () -> program.call(this, new Object[0], null));
+        } finally {
+            releaseVariants();
+        }
+    }
+
+    /// Some bodies are gone. The others plan their variants again.
+    private void releaseVariants() {
+        context.accounting().variants().releaseIf(EmbeddedStatement.class::isInstance);
     }
 
     private void beforeCall() {

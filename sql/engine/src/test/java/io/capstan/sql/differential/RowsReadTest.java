@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs statements as ORMs write them on Capstan and on PostgreSQL 15, and compares their answers
 /// and the rows and index entries that they read. Each runs with literals, as a prepared statement
@@ -40,6 +42,9 @@ final class RowsReadTest {
 
     private static final Pattern SMALL_VALUE = Pattern.compile("«int (\\d|NULL)»");
     private static final Pattern VALUE = Pattern.compile("«(?:([^ »]+) ([^»]*))?»");
+
+    /// Marks a statement whose small tables are to be joined as large ones would be.
+    private static final String NESTED_LOOPS = "/* nested loops */";
 
     private final TestDatabase capstan = new TestDatabase();
     private final Map<String, String> names = new LinkedHashMap<>();
@@ -61,9 +66,11 @@ final class RowsReadTest {
         OtherPrograms.require(
                 "PostgreSQL in " + PostgresServer.PROGRAMS, PostgresServer.isInstalled());
         server =
-                new PostgresServer("--plan_cache_mode=force_custom_plan", "--random_page_cost=1.1");
+                new PostgresServer(
+                        "--plan_cache_mode=force_custom_plan",
+                        "--random_page_cost=1.1",
+                        "--jit=off");
         postgres = new PostgresConnection(server.socketFile(), "postgres");
-        capstan.store().scanInParts();
     }
 
     @AfterAll
@@ -75,6 +82,7 @@ final class RowsReadTest {
 
     @Test
     void noStatementReadsTenTimesAsManyRowsAsInPostgres() throws IOException {
+        capstan.store().scanInParts();
         List<Double> factors = new ArrayList<>();
         List<String> failures = new ArrayList<>();
         for (Case each : generate("application", ROUNDS)) {
@@ -106,15 +114,19 @@ final class RowsReadTest {
         assertNone(failures);
     }
 
-    @Test
-    void conditionsOfAnyFormGetTheAnswersOfPostgres() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"dense", "keyed"})
+    void conditionsAndJoinsOfAnyFormGetTheAnswersOfPostgres(String kind) throws IOException {
+        capstan.store().scanInSmallParts(SEED);
+        long programsBefore = capstan.store().programsRun();
         List<String> failures = new ArrayList<>();
-        for (Case each : generate("dense", 10 * ROUNDS)) {
+        for (Case each : generate(kind, 10 * ROUNDS)) {
             runOnBoth("BEGIN");
             difference(each).ifPresent(failures::add);
             runOnBoth("ROLLBACK");
         }
         assertNone(failures);
+        assertThat(capstan.store().programsRun()).isGreaterThan(programsBefore);
     }
 
     private List<Case> generate(String kind, int rounds) throws IOException {
@@ -127,7 +139,8 @@ final class RowsReadTest {
                 String changed =
                         SMALL_VALUE.matcher(template).replaceAll(_ -> grammar.generate("small"));
                 cases.add(new Case(template, define(template, form)));
-                if (kind.equals("dense")) cases.add(new Case(changed, define(changed, form)));
+                if (!kind.equals("application"))
+                    cases.add(new Case(changed, define(changed, form)));
             }
         }
         return cases;
@@ -185,6 +198,8 @@ final class RowsReadTest {
                 statement.template().endsWith("-- ordered") ? answer -> answer : Answer::sorted;
         Answer expected = order.apply(postgres.run(statement.sql()));
 
+        if (statement.template().contains(NESTED_LOOPS))
+            capstan.execute("SET LOCAL enable_hashjoin = off; SET LOCAL enable_mergejoin = off");
         Answer actual = order.apply(Answer.of(capstan, statement.sql()));
         return expected instanceof Answer.Success && actual.agreesWith(expected)
                 ? Optional.empty()

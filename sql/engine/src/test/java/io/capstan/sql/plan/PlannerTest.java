@@ -42,6 +42,40 @@ class PlannerTest {
     }
 
     @Test
+    void aConditionThatTellsEqualValuesApartStaysAboveAnIntersection() {
+        assertThat(
+                        db.rows(
+                                "select * from (select 1.0 as n intersect select 1.00) s where n::text <> '1.00'"))
+                .containsExactly("1.0");
+    }
+
+    @Test
+    void aLongOrReadsOnlyItsKeys() {
+        db.store().scanInParts();
+        String query =
+                "select count(*) from orders where id = 100 or "
+                        + IntStream.range(51, 300)
+                                .mapToObj(i -> "buyer = %d and total = %d".formatted(i, 101 - i))
+                                .collect(Collectors.joining(" or "));
+        assertThat(plan(query)).contains("by_buyer", "orders_pkey").doesNotContain("Seq Scan");
+        assertThat(db.rows(query)).containsExactly("51");
+    }
+
+    @Test
+    void aRowIsTestedOnlyAgainstTheAlternativesWithItsKey() {
+        db.execute(
+                "create function seen(int) returns bool stable language plpgsql as 'begin raise notice ''%'', $1; return true; end'");
+        String alternatives =
+                IntStream.rangeClosed(1, 100)
+                        .mapToObj(
+                                i -> "seen(id + %d) and id = %d and total = %d".formatted(i, i, i))
+                        .collect(Collectors.joining(" or "));
+        assertThat(db.rows("select count(*) filter (where " + alternatives + ") from orders"))
+                .containsExactly("100");
+        assertThat(db.notices()).hasSizeBetween(100, 120);
+    }
+
+    @Test
     void aJoinFetchesManyKeysAtOnce() {
         assertThat(roundTrips("select * from orders o left join users u on u.id = buyer"))
                 .isEqualTo(2);

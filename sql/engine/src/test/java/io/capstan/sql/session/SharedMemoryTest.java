@@ -133,6 +133,40 @@ class SharedMemoryTest {
         assertThat(memory.usedBytes()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "prepare q (int, int) as QUERY | execute | deallocate q",
+                "create function q(int, int) returns int8 language sql as $$ QUERY $$ | select | create table other (); select q(1, 1)"
+            })
+    void variantsOfAPlanCountUntilTheirStatementIsGone(String define, String run, String drop) {
+        holder.execute(define.replace("QUERY", queryWithVariants()));
+        holder.execute(run + " q(1, 1)");
+        long firstBytes = memory.usedBytes();
+        holder.execute(run + " q(null, 1); " + run + " q(1, null)");
+        assertThat(memory.usedBytes()).isGreaterThan(firstBytes + 400_000);
+        holder.execute(drop);
+        assertThat(memory.usedBytes()).isZero();
+    }
+
+    @Test
+    void variantsGiveWayInsteadOfFillingTheBudget() {
+        String query = queryWithVariants();
+        for (int i = 0; i < 20; i++) {
+            holder.execute("prepare q" + i + " (int, int) as " + query);
+            assertThat(holder.rows("execute q" + i + " (1, null)")).containsExactly("1");
+        }
+        assertThat(memory.usedBytes()).isBetween(LIMIT_BYTES / 16, LIMIT_BYTES / 7);
+    }
+
+    /// Its text is short, but each of its plans has a large value.
+    private String queryWithVariants() {
+        holder.execute("create table t as select 1 a, 1 b, 'y' x");
+        holder.execute("create view v as select * from t where x <> '" + "x".repeat(150_000) + "'");
+        return "select count(*) from v where ($1 is null or a = $1) and ($2 is null or b = $2)";
+    }
+
     @Test
     void aTextIsRefusedBeforeItsTreeIsBuilt() {
         assertThat(holder.outcome("select " + "1,".repeat(90_000) + "syntax error here"))

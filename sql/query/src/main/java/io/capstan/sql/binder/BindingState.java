@@ -47,6 +47,10 @@ final class BindingState {
     /// The deepest nesting of expressions and queries, with views. More fails with 54001.
     private static final int MAX_DEPTH = 600;
 
+    /// What a plan holds for each expression and slot, as measured for lists of conditions and for
+    /// joins.
+    private static final int BYTES_PER_NODE = 150;
+
     final SlotAllocator slots = new SlotAllocator();
     final Planner planner;
     final ParameterTypes parameters;
@@ -79,6 +83,7 @@ final class BindingState {
     private int subqueries;
     private int tables;
     private int depth;
+    private int nodes;
     private boolean locksRows;
     private @Nullable Variables variables;
     private @Nullable Scope scopeOfVariables;
@@ -446,6 +451,7 @@ final class BindingState {
 
     void descend(int levels) {
         depth += levels;
+        nodes += levels;
         if (depth > MAX_DEPTH) {
             throw new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
                     .withHint("Nest fewer views, subqueries and expressions.");
@@ -465,9 +471,10 @@ final class BindingState {
                 volatileCalls > 0,
                 modifications,
                 slots.count(),
+                (long) (nodes + slots.count()) * BYTES_PER_NODE + typeUses.literalBytes(),
                 needs.all(),
                 needs.namedOids(),
-                inlined.oids(),
+                inlined.permissions(),
                 policies.keys(),
                 called,
                 typeUses.any(),

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class BoundStatement {
     private final List<Need> needs;
     private final List<Integer> namedOids;
-    private final List<Integer> inlinedOids;
+    private final List<InlinedFunctions.Permission> permissions;
     private final List<PolicyBinder.Key> policyKeys;
     private final List<SqlType> parameterTypes;
     private final List<Relation> relations;
@@ -27,6 +27,7 @@ public final class BoundStatement {
     private final boolean namesUserTypes;
     private final WritesInWith modifications;
     private final int slotCount;
+    private final long planBytes;
     private final CalledFunctions called;
     private final Estimates estimates;
 
@@ -37,9 +38,10 @@ public final class BoundStatement {
             boolean isVolatile,
             WritesInWith modifications,
             int slotCount,
+            long planBytes,
             List<Need> needs,
             List<Integer> namedOids,
-            List<Integer> inlinedOids,
+            List<InlinedFunctions.Permission> permissions,
             List<PolicyBinder.Key> policyKeys,
             CalledFunctions called,
             boolean namesUserTypes,
@@ -49,7 +51,8 @@ public final class BoundStatement {
         this.estimates = estimates;
         this.needs = needs;
         this.namedOids = namedOids;
-        this.inlinedOids = inlinedOids;
+        this.permissions = permissions;
+        this.planBytes = planBytes;
         this.policyKeys = policyKeys;
         this.parameterTypes = parameterTypes;
         this.relations = relations;
@@ -122,13 +125,14 @@ public final class BoundStatement {
     }
 
     public void requirePrivileges(StatementContext context) {
-        for (int oid : inlinedOids) ((PlanningContext) context).requireExecute(oid);
+        for (InlinedFunctions.Permission each : permissions)
+            if (each.wasHeld()) ((PlanningContext) context).requireExecute(each.routineOid());
         for (Need each : needs) context.require(each);
     }
 
-    /// A measure of the memory that its plan takes.
-    public int size() {
-        return slotCount + parameterTypes.size();
+    /// An estimate of the memory that its plan takes.
+    public long planBytes() {
+        return planBytes;
     }
 
     /// The objects other than relations that it names itself.
@@ -136,8 +140,11 @@ public final class BoundStatement {
         return namedOids;
     }
 
-    /// Whether it was bound for another role, or other policies of row-level security.
-    public boolean hasOtherPolicies(PlanningContext context) {
+    /// Whether it was bound for other policies of row-level security, or other rights to its
+    /// functions.
+    public boolean hasOtherRights(PlanningContext context) {
+        for (InlinedFunctions.Permission each : permissions)
+            if (each.hasChanged(context)) return true;
         for (PolicyBinder.Key key : policyKeys)
             if (!key.value().equals(context.policyKey(key.tableOid()))) return true;
         return false;

@@ -20,6 +20,8 @@ import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Need;
+import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.syntax.Query;
@@ -30,8 +32,10 @@ import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -41,7 +45,9 @@ import org.jspecify.annotations.Nullable;
 /// Puts the bodies of SQL functions in the place of their calls, where that lets conditions reach
 /// indexes. A body is first bound apart, so that one which does not qualify leaves no trace.
 ///
-/// Invariant: an inlined body is not volatile, and has the names and the rights of its caller.
+/// Invariants
+/// 1. An inlined body is not volatile, and has the names and the rights of its caller.
+/// 2. A call that the user may not make stays a call, and so fails only if a row reaches it.
 public final class InlinedFunctions {
     /// Further calls of a statement stay calls, and so do deeper ones.
     private static final int MAX_CALLS = 32;
@@ -52,8 +58,21 @@ public final class InlinedFunctions {
     /// A routine, and what the names in its body mean to the session.
     public record Body(RoutineDefinition routine, Namespace names) {}
 
+    /// The rights that a call needs, and whether the user had them when the statement was planned.
+    record Permission(int routineOid, List<Need> needs, List<Integer> namedOids, boolean wasHeld) {
+        boolean hasChanged(PlanningContext context) {
+            return context.mayRun(routineOid, needs, namedOids) != wasHeld;
+        }
+    }
+
+    /// A body that qualifies, and its results in terms of its parameters.
+    private record CheckedBody(Query query, List<Operand> results) {}
+
     private final BindingState state;
-    private final List<Integer> oids = new ArrayList<>();
+    private final List<Permission> permissions = new ArrayList<>();
+    private final Map<Integer, Boolean> strictByOid = new TreeMap<>();
+    private int checks;
+
     private final List<Integer> open = new ArrayList<>();
     private IntFunction<Optional<Body>> bodies = _ -> Optional.empty();
 
@@ -65,9 +84,8 @@ public final class InlinedFunctions {
         bodies = byOid;
     }
 
-    /// The functions for which each run must check the right to execute.
-    List<Integer> oids() {
-        return oids;
+    List<Permission> permissions() {
+        return permissions;
     }
 
     /// The rows of a call in FROM, if it can become a subquery with these columns.
@@ -83,6 +101,7 @@ public final class InlinedFunctions {
                 || (columns.size() == 1 && call.function().resultType().is(SqlType.RECORD)))
             return Optional.empty();
         return checked(body, Operand.types(NamedValue.operands(columns)), false)
+                .map(CheckedBody::query)
                 .map(query -> {
                     List<Expression> arguments =
                             call.arguments().stream().map(this::evaluatedOnce).toList();
@@ -118,11 +137,12 @@ public final class InlinedFunctions {
     private @Nullable Expression value(Call call) {
         Body body = bodyOf(call.function());
         if (body == null || Expressions.isInvariant(call)) return null;
-        if (state.planner.isIndexed(call)) return call;
+        if (state.planner.isIndexed(call)) return hasStrictBody(call, body) ? asStrict(call) : call;
         if (!call.operands().stream().allMatch(InlinedFunctions::isCheap)
                 || (call.function().isStrict() && !call.operands().isEmpty())
                 || call.type().is(SqlType.RECORD)) return null;
         return checked(body, List.of(call.type()), true)
+                .map(CheckedBody::query)
                 .map(query ->
                         inside(
                                 body,
@@ -138,6 +158,43 @@ public final class InlinedFunctions {
                                                                                         .soleExpression())),
                                                         call.type()))))
                 .orElse(null);
+    }
+
+    /// An index has the call and not its body. But if that is null for any null argument, a
+    /// condition on it still turns an outer join into an inner one.
+    private boolean hasStrictBody(Call call, Body body) {
+        if (call.function().isStrict() || call.type().isDomain() || call.type().is(SqlType.RECORD))
+            return false;
+        return strictByOid.computeIfAbsent(
+                body.routine().oid(),
+                _ ->
+                        checked(body, List.of(call.type()), true)
+                                .filter(found ->
+                                        isStrict(
+                                                found.results().getFirst().value(),
+                                                call.operands().size()))
+                                .isPresent());
+    }
+
+    private static boolean isStrict(Expression result, int parameters) {
+        return IntStream.rangeClosed(1, parameters)
+                .allMatch(number ->
+                        Expressions.isNullWith(
+                                result,
+                                node ->
+                                        node instanceof Parameter parameter
+                                                && parameter.number() == number));
+    }
+
+    private static Call asStrict(Call call) {
+        ResolvedCall function = call.function();
+        return new Call(
+                new ResolvedCall(
+                        function.definition().asStrict(),
+                        function.argumentTypes(),
+                        function.resultType()),
+                call.operands(),
+                call.notation());
     }
 
     /// The body may use an argument several times, or not at all.
@@ -161,7 +218,6 @@ public final class InlinedFunctions {
     private @Nullable Body bodyOf(ResolvedCall function) {
         if (!(function.definition().body() instanceof UserRoutine.Body user)
                 || user instanceof UserRoutine.OperatorBody
-                || oids.size() == MAX_CALLS
                 || open.size() == MAX_NESTING
                 || open.contains(user.identity().oid())
                 || state.planner.estimates().hasExpired()) return null;
@@ -177,7 +233,8 @@ public final class InlinedFunctions {
     }
 
     /// The only statement of the body, if it is a query without effects that gives these types.
-    private Optional<Query> checked(Body body, List<SqlType> types, boolean isScalar) {
+    private Optional<CheckedBody> checked(Body body, List<SqlType> types, boolean isScalar) {
+        if (++checks > MAX_CALLS) return Optional.empty();
         RoutineDefinition.Body code = body.routine().body();
         try {
             List<Statement> statements =
@@ -211,15 +268,28 @@ public final class InlinedFunctions {
                             // rows.
                             && !(trial.called().stableRoutines()
                                     && body.routine().options().volatility() == Volatility.VOLATILE)
+                            // A policy may read its own table through a call, but not through a
+                            // subquery.
+                            && !state.policies.isBindingAnyOf(trial.policies)
                             && results.size() == types.size()
                             && IntStream.range(0, types.size())
                                     .allMatch(i -> fits(results.get(i).type(), types.get(i)));
-            return qualifies ? Optional.of(query) : Optional.empty();
+            return qualifies && isPermitted(body, trial.needs)
+                    ? Optional.of(new CheckedBody(query, results))
+                    : Optional.empty();
         } catch (SqlException error) {
             if (error.state() == SqlState.QUERY_CANCELED) throw error;
             // The call reports it, if it ever runs.
             return Optional.empty();
         }
+    }
+
+    private boolean isPermitted(Body body, Needs needs) {
+        int oid = body.routine().oid();
+        boolean isHeld =
+                body.names().planning().orElseThrow().mayRun(oid, needs.all(), needs.namedOids());
+        permissions.add(new Permission(oid, needs.all(), needs.namedOids(), isHeld));
+        return isHeld;
     }
 
     private static boolean fits(SqlType actual, SqlType declared) {
@@ -233,7 +303,7 @@ public final class InlinedFunctions {
     }
 
     private <T> T inside(Body body, List<Expression> arguments, Function<Scope, T> binding) {
-        oids.add(body.routine().oid());
+
         open.add(body.routine().oid());
         Scope scope = Scope.root(body.names());
         try {

@@ -46,6 +46,11 @@ public final class PolicyBinder {
         return context.isEmpty();
     }
 
+    /// Whether it is inside a policy of a table that the other has met.
+    boolean isBindingAnyOf(PolicyBinder other) {
+        return other.keys.stream().anyMatch(key -> open.contains(key.tableOid()));
+    }
+
     List<Key> keys() {
         return List.copyOf(keys);
     }

@@ -22,8 +22,8 @@ import java.util.List;
 /// Binds UNION, INTERSECT or EXCEPT. The result has the names of the left query and the common
 /// types of both.
 final class SetOperationBinder {
-    /// A UNION with more levels on its left is planned by itself, which needs less stack.
-    private static final int MAX_UNION_DEPTH = 4;
+    /// An operation with more levels on its left is planned by itself, which needs less stack.
+    private static final int MAX_DEPTH = 4;
 
     private final BindingState state;
     private final Query.SetOperation operation;
@@ -47,19 +47,19 @@ final class SetOperationBinder {
         } else if (operation.operator() == Query.SetOperator.EXCEPT) {
             WithBinder.refuseRecursion(state, beforeRight, "within EXCEPT");
         }
-        int depth = left.query().from() instanceof Source.Union inner ? inner.depth() : 0;
-        return operation.operator() == Query.SetOperator.UNION && depth < MAX_UNION_DEPTH
-                ? union(left, right, depth)
-                : combine(match(left, right));
+        int depth = left.query().from() instanceof Source.SetOperation inner ? inner.depth() : 0;
+        return depth < MAX_DEPTH ? withBranches(left, right, depth) : combine(match(left, right));
     }
 
     /// A chain of unions with the same types becomes one.
-    private BoundFrom union(BoundQuery left, BoundQuery right, int leftDepth) {
+    private BoundFrom withBranches(BoundQuery left, BoundQuery right, int leftDepth) {
         List<NamedValue> columns = columns(left, right);
         BitSet dependencies = state.dependencies(mark);
         List<Source.Derived> branches = new ArrayList<>();
         int depth = leftDepth;
-        if (left.query().from() instanceof Source.Union inner
+        if (left.query().from() instanceof Source.SetOperation inner
+                && inner.operator() == Query.SetOperator.UNION
+                && operation.operator() == Query.SetOperator.UNION
                 && (inner.all() || !operation.all())
                 && left.query().order().isEmpty()
                 && left.query().limit() == null
@@ -73,7 +73,8 @@ final class SetOperationBinder {
         }
         branches.add(branch(right, columns, dependencies));
         return new BoundFrom(
-                new Source.Union(
+                new Source.SetOperation(
+                        operation.operator(),
                         branches,
                         operation.all(),
                         NamedValue.values(columns),

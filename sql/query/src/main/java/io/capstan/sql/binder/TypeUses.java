@@ -7,6 +7,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -32,6 +33,7 @@ public final class TypeUses {
     private final Map<QualifiedName, Integer> collations = new LinkedHashMap<>();
     private final List<Integer> namedObjects = new ArrayList<>();
     private final List<Integer> callees = new ArrayList<>();
+    private long literalBytes;
     private boolean any;
 
     /// How many views and defaults of parameters enclose what is being bound. Their texts are not
@@ -67,6 +69,7 @@ public final class TypeUses {
     }
 
     void noteLiteral(int position, String text, Object value, SqlType type) {
+        literalBytes += Values.sizeBytes(value);
         if (type.userType() != null && viewDepth == 0)
             literals.add(new Literal(position, text, value, type));
         else if (viewDepth == 0 && "DRT".indexOf(type.scalar().category()) >= 0)
@@ -132,5 +135,10 @@ public final class TypeUses {
 
     public List<Literal> literals() {
         return List.copyOf(literals);
+    }
+
+    /// The size of the values of all literals.
+    long literalBytes() {
+        return literalBytes;
     }
 }

@@ -29,6 +29,10 @@ final class PeerGroups {
         rows++;
     }
 
+    int count() {
+        return groups;
+    }
+
     int groupOf(int row) {
         int word = row / Long.SIZE;
         long upToRow = starts[word] << (Long.SIZE - 1 - row % Long.SIZE);

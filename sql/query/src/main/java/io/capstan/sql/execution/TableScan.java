@@ -119,13 +119,15 @@ final class TableScan implements Cursor {
             Bytes code = RowProgramCodec.encode(next, execution);
             return code.length() <= RowsToRead.Part.MAX_PROGRAM_BYTES ? code : Bytes.EMPTY;
         } catch (SqlException failure) {
-            if (!isAboutData(failure)) throw failure;
+            if (!canWaitForItsRow(failure)) throw failure;
             return Bytes.EMPTY;
         }
     }
 
-    private static boolean isAboutData(SqlException failure) {
+    private static boolean canWaitForItsRow(SqlException failure) {
         return failure.state().code().startsWith("22")
+                || failure.state().code().startsWith("P0")
+                || failure.state() == SqlState.INSUFFICIENT_PRIVILEGE
                 || failure.state() == SqlState.CARDINALITY_VIOLATION
                 || failure.state() == SqlState.PROGRAM_LIMIT_EXCEEDED;
     }

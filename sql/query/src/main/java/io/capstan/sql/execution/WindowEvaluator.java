@@ -18,6 +18,7 @@ final class WindowEvaluator implements WindowRow {
     private final WindowPartition partition;
     private final MemoryBudget memory;
     private final Execution execution;
+    private final boolean usesFrame;
     private int row;
     private int frameStart;
     private int frameEnd;
@@ -32,6 +33,7 @@ final class WindowEvaluator implements WindowRow {
             Execution execution) {
         this.call = framed.call();
         this.frame = framed.frame();
+        this.usesFrame = framed.usesFrame();
         this.partition = partition;
         this.memory = memory;
         this.execution = execution;
@@ -41,8 +43,10 @@ final class WindowEvaluator implements WindowRow {
     void evaluateAt(int currentRow) {
         execution.step();
         row = currentRow;
-        frameStart = partition.locate(frame, false, row);
-        frameEnd = Math.max(frameStart, partition.locate(frame, true, row));
+        if (usesFrame) {
+            frameStart = partition.locate(frame, false, row);
+            frameEnd = Math.max(frameStart, partition.locate(frame, true, row));
+        }
         boolean isAggregate = call.function().kind() == FunctionKind.AGGREGATE;
         execution.set(call.slot(), isAggregate ? aggregate() : call.function().windowValue(this));
     }
@@ -93,6 +97,11 @@ final class WindowEvaluator implements WindowRow {
     @Override
     public int partitionSize() {
         return partition.size();
+    }
+
+    @Override
+    public boolean hasRow(long index) {
+        return partition.has(index);
     }
 
     @Override

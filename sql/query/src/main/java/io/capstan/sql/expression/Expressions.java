@@ -87,6 +87,18 @@ public final class Expressions {
         return anyMatch(expression, node -> node.volatility() == Volatility.VOLATILE);
     }
 
+    /// Whether the value is certainly null if the parts that pass the test are.
+    public static boolean isNullWith(Expression expression, Predicate<Expression> isNull) {
+        boolean strict =
+                expression instanceof Conversion
+                        || expression instanceof LogicalExpression.Not
+                        || (expression instanceof Call call && call.function().isStrict());
+        return isNull.test(expression)
+                || (strict
+                        && expression.operands().stream()
+                                .anyMatch(operand -> isNullWith(operand, isNull)));
+    }
+
     /// Whether the value is the same throughout one execution.
     public static boolean isInvariant(Expression expression) {
         return slots(expression).isEmpty() && !isVolatile(expression);

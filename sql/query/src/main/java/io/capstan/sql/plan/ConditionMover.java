@@ -2,6 +2,7 @@ package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Ordering;
+import io.capstan.sql.execution.WindowAggregate;
 import io.capstan.sql.expression.ArrayComparison;
 import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Call;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Turns conditions on the result of a query into conditions on the rows of its FROM clause.
 ///
@@ -54,6 +56,25 @@ record ConditionMover(Planner planner, LogicalQuery query) {
                         .allMatch(window -> testsOnly(window.partition(), expanded, outer))
                 ? belowGrouping(expanded, outer)
                 : Optional.empty();
+    }
+
+    /// Where the conditions, such as `row_number <= 20`, let the query's window end.
+    WindowAggregate.@Nullable RankLimit rankLimit(List<Conjunct> conditions) {
+        if (query.limit() != null || !query.canStreamWindows()) return null;
+        var ranks = new BitSet();
+        for (WindowAggregate.FramedCall each : query.windows().getFirst().calls())
+            if (each.isRank()) ranks.set(each.call().slot());
+        for (Conjunct condition : conditions) {
+            Comparison bound =
+                    Comparison.of(expand(condition.expression(), query.outputs()), ranks);
+            if (bound == null
+                    || bound.holds(1)
+                    || !bound.value().type().isInteger()
+                    || !Assumptions.isFixed(bound.value())) continue;
+            SlotValue rank = Columns.plain(bound.subject());
+            if (rank != null) return new WindowAggregate.RankLimit(rank, bound.value());
+        }
+        return null;
     }
 
     /// Empty if the condition must stay in HAVING.

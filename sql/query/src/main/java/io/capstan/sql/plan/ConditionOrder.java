@@ -38,7 +38,7 @@ final class ConditionOrder {
         ordered.add(place, condition);
     }
 
-    private static boolean mayFail(Expression condition) {
+    static boolean mayFail(Expression condition) {
         return Expressions.anyMatch(condition, ConditionOrder::mayItselfFail);
     }
 

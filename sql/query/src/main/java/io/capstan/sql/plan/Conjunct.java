@@ -2,9 +2,7 @@ package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.ArrayComparison;
-import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
-import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.LogicalExpression;
@@ -109,14 +107,7 @@ public final class Conjunct {
     }
 
     private static boolean isNull(Expression expression, BitSet nullSlots) {
-        if (expression instanceof SlotValue value) {
-            return nullSlots.get(value.slot());
-        }
-        boolean strict =
-                expression instanceof Conversion
-                        || expression instanceof LogicalExpression.Not
-                        || (expression instanceof Call call && call.function().isStrict());
-        return strict
-                && expression.operands().stream().anyMatch(operand -> isNull(operand, nullSlots));
+        return Expressions.isNullWith(
+                expression, node -> node instanceof SlotValue value && nullSlots.get(value.slot()));
     }
 }

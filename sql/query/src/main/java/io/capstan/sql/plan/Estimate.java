@@ -36,6 +36,12 @@ public record Estimate(
         return new Estimate(rows * selectivity, width, startup, total, setup, atMostOne);
     }
 
+    /// For a pass that ends after so many rows.
+    Estimate first(double count) {
+        double share = Math.min(1, count / rows);
+        return plus((startup - total) * (1 - share)).filtered(share);
+    }
+
     /// With work that is spread over the rows.
     Estimate plus(double cost) {
         return new Estimate(rows, width, startup, total + cost, setup, atMostOne);

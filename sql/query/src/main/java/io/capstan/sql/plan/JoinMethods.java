@@ -77,9 +77,9 @@ final class JoinMethods {
         return switch (source) {
             case Source.Stored _ -> true;
             case Source.Fixed fixed -> VirtualTablePlanner.serves(fixed);
-            case Source.Union union ->
-                    union.branches().stream().noneMatch(branch -> branch.query().isVolatile())
-                            && union.branches().stream().anyMatch(JoinMethods::isRepeatable);
+            case Source.SetOperation operation ->
+                    operation.branches().stream().noneMatch(branch -> branch.query().isVolatile())
+                            && operation.branches().stream().anyMatch(JoinMethods::isRepeatable);
             case Source.Join join ->
                     isRepeatable(join.left())
                             && isRepeatable(join.right())

@@ -47,7 +47,12 @@ public record LogicalQuery(
     public record Windowing(
             List<Expression> partition,
             List<Ordering> order,
-            List<WindowAggregate.FramedCall> calls) {}
+            List<WindowAggregate.FramedCall> calls) {
+        List<Ordering> sortKeys() {
+            return Stream.concat(partition.stream().map(Ordering::ascending), order.stream())
+                    .toList();
+        }
+    }
 
     /// DISTINCT, or with `on` DISTINCT ON.
     public record Deduplication(List<Expression> keys, boolean on) {}
@@ -129,12 +134,14 @@ public record LogicalQuery(
                 && grouping == null
                 && distinct == null
                 && order.isEmpty()
-                && !(from instanceof Source.Fixed || from instanceof Source.Union);
+                && !(from instanceof Source.Fixed || from instanceof Source.SetOperation);
     }
 
     /// Whether a condition on its result may spare it reading some rows.
     public boolean gainsFromConditions() {
-        return acceptsConditionsOnKeys() && !isVolatile && !(from instanceof Source.Fixed);
+        return (acceptsConditionsOnKeys() || (limit == null && canStreamWindows()))
+                && !isVolatile
+                && !(from instanceof Source.Fixed);
     }
 
     /// Whether filtering the rows of FROM by an output column equals filtering the result.
@@ -149,6 +156,36 @@ public record LogicalQuery(
         return limit == null
                 && (grouping == null || hasPlainGroups())
                 && windows.stream().noneMatch(window -> window.partition().isEmpty());
+    }
+
+    /// Whether its windows have one order, and need only the first rows of it for their first
+    /// results.
+    boolean canStreamWindows() {
+        if (windows.size() != 1
+                || grouping != null
+                || distinct != null
+                || !setCalls.isEmpty()
+                || isVolatile) return false;
+        Windowing window = windows.getFirst();
+        return window.partition().isEmpty()
+                && window.calls().stream()
+                        .noneMatch(call -> call.readsWholePartition(!window.order().isEmpty()));
+    }
+
+    /// The rows of FROM and WHERE in this order.
+    LogicalQuery inputSortedBy(List<Ordering> keys) {
+        return new LogicalQuery(
+                from,
+                where,
+                null,
+                List.of(),
+                List.of(),
+                List.of(),
+                keys,
+                null,
+                List.of(),
+                null,
+                isVolatile);
     }
 
     boolean hasPlainGroups() {

@@ -246,7 +246,8 @@ public final class Planner {
             case Source.Derived derived -> planDerived(derived, conditions, goal);
             case Source.Fixed fixed when VirtualTablePlanner.serves(fixed) ->
                     VirtualTablePlanner.plan(this, fixed, conditions);
-            case Source.Union union -> new UnionPlanner(this, union).plan(conditions, goal);
+            case Source.SetOperation operation ->
+                    new SetOperationPlanner(this, operation).plan(conditions, goal);
             case Source.Fixed fixed -> filter(planFixed(fixed), conditions, source.slots());
             case Source.Join join when join.kind() == Source.JoinKind.FULL ->
                     filter(new FromPlanner(this, goal).fullJoin(join), conditions, source.slots());
@@ -276,7 +277,7 @@ public final class Planner {
                                 query,
                                 inside,
                                 new Goal(goal.order(), goal.rows() / share, goal.passes()))
-                        .plan();
+                        .plan(mover.rankLimit(outside));
         if (source.isBarrier()) rows = Leakproof.sealed(rows);
         return rows.filter(outside, rows.estimate().filtered(share));
     }

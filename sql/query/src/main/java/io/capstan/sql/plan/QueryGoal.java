@@ -31,12 +31,18 @@ record QueryGoal(Planner planner, LogicalQuery query, Goal outer) {
 
     /// Whether ORDER BY begins with the order of the outer query. A lock may change a sorted row.
     boolean sortsForOuter() {
-        List<Ordering> own = query.order();
-        if (outer.order().size() > own.size() || !query.locks().isEmpty()) return false;
-        return IntStream.range(0, outer.order().size())
-                .allMatch(i ->
-                        Expressions.same(own.get(i).value(), outer.order().get(i).value())
-                                && own.get(i).direction().equals(outer.order().get(i).direction()));
+        return query.locks().isEmpty()
+                && commonKeys(query.order(), outer.order()) == outer.order().size();
+    }
+
+    /// With how many equal keys both orders begin.
+    static int commonKeys(List<Ordering> a, List<Ordering> b) {
+        return (int)
+                IntStream.range(0, Math.min(a.size(), b.size()))
+                        .takeWhile(i ->
+                                Expressions.same(a.get(i).value(), b.get(i).value())
+                                        && a.get(i).direction().equals(b.get(i).direction()))
+                        .count();
     }
 
     Goal ofFrom() {
@@ -51,7 +57,8 @@ record QueryGoal(Planner planner, LogicalQuery query, Goal outer) {
                         : query.limit() == null && query.distinct() == null);
     }
 
-    private List<Ordering> order() {
+    /// The order that the query or the one around it wants, as expressions over FROM.
+    List<Ordering> order() {
         return new ConditionMover(planner, query)
                 .overFrom(takesOuterOrder() ? outer.order() : query.order());
     }
@@ -112,7 +119,7 @@ record QueryGoal(Planner planner, LogicalQuery query, Goal outer) {
         return query.limit() == null ? 0 : count(query.limit().offset(), 0);
     }
 
-    private double count(Expression clause, double ifAbsent) {
+    double count(Expression clause, double ifAbsent) {
         return switch (clause) {
             case Constant(Long rows, _) -> Math.max(0, rows.doubleValue());
             case Constant _ -> ifAbsent;

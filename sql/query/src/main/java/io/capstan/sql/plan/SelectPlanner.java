@@ -16,8 +16,8 @@ import io.capstan.sql.expression.SlotList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Stacks the operators of one SELECT on its FROM clause: grouping, windows, set-returning
@@ -58,6 +58,44 @@ final class SelectPlanner {
     }
 
     CandidatePlan plan() {
+        return plan(null);
+    }
+
+    CandidatePlan plan(WindowAggregate.@Nullable RankLimit ranks) {
+        return Objects.requireNonNullElseGet(
+                query.canStreamWindows() ? planStreamedWindow(ranks) : null, this::planAllOrRuns);
+    }
+
+    /// Gives the window its rows in order, at best from an index. Null if all of them are read
+    /// anyway.
+    private @Nullable CandidatePlan planStreamedWindow(WindowAggregate.@Nullable RankLimit ranks) {
+        LogicalQuery.Windowing window = query.windows().getFirst();
+        List<Ordering> order = goal.order();
+        List<Ordering> presorted = order.subList(0, QueryGoal.commonKeys(order, window.order()));
+        boolean isSorted = presorted.size() == order.size();
+        boolean needsSort = !isSorted && !query.order().isEmpty();
+        boolean inRuns = needsSort && !presorted.isEmpty();
+        double ranked =
+                ranks == null
+                        ? Double.POSITIVE_INFINITY
+                        : Math.max(1, goal.count(ranks.highest(), 1));
+        double wanted = isSorted || inRuns ? Math.min(ranked, goal.wantedRows()) : ranked;
+        if (Double.isInfinite(wanted)) return null;
+        CandidatePlan input =
+                new SelectPlanner(
+                                planner,
+                                query.inputSortedBy(window.order()),
+                                pushedDown,
+                                Goal.firstRows(wanted, goal.passes()))
+                        .plan();
+        written.or(query.from().slots());
+        CandidatePlan rows = addWindow(input, window, true, ranks);
+        rows = rows.then(rows.operator(), rows.estimate().first(ranked));
+        return limit(sortAndLock(inRuns ? beginRuns(rows, presorted, written) : rows, needsSort))
+                .withOrder(goal.sortsForOuter() || goal.isOuterOrder(presorted), List.of());
+    }
+
+    private CandidatePlan planAllOrRuns() {
         CandidatePlan from =
                 new MinMaxPlanner(planner, query, where, goal.passes())
                         .plan()
@@ -105,15 +143,16 @@ final class SelectPlanner {
         double runRows = fromRows / planner.estimator().groups(Ordering.values(order), fromRows);
         CandidatePlan from = planFrom(new Goal(order, share * fromRows + runRows, goal.passes()));
         if (!from.sorted()) return null;
-        runs =
-                from.then(
-                        new Incremental.Runs(
-                                from.operator(),
-                                slots.usedAmong(query.from().slots()),
-                                order,
-                                slots.allocate()));
-        return limit(stackOn(runs, false))
+        return limit(stackOn(beginRuns(from, order, query.from().slots()), false))
                 .withOrder(goal.sortsForOuter() || goal.isOuterOrder(order), List.of());
+    }
+
+    private CandidatePlan beginRuns(CandidatePlan input, List<Ordering> order, BitSet row) {
+        runs =
+                input.then(
+                        new Incremental.Runs(
+                                input.operator(), slots.usedAmong(row), order, slots.allocate()));
+        return runs;
     }
 
     private CandidatePlan endRuns(CandidatePlan body) {
@@ -200,28 +239,30 @@ final class SelectPlanner {
 
     private CandidatePlan addWindows(CandidatePlan input) {
         CandidatePlan rows = input;
-        for (LogicalQuery.Windowing window : query.windows()) {
-            List<Ordering> order =
-                    Stream.concat(
-                                    window.partition().stream().map(Ordering::ascending),
-                                    window.order().stream())
-                            .toList();
-            var sort = new Sort(rows.operator(), currentRow(), order, false, slots.allocate());
-            rows =
-                    rows.then(
-                            new WindowAggregate(
-                                    sort,
-                                    window.partition().size(),
-                                    window.calls(),
-                                    slots.allocate()),
-                            sorted(rows.estimate(), rows.rows())
-                                    .plus(
-                                            rows.rows()
-                                                    * window.calls().size()
-                                                    * Costs.RETURNED_ROW));
-            window.calls().forEach(framed -> written.set(framed.call().slot()));
-        }
+        for (LogicalQuery.Windowing window : query.windows())
+            rows = addWindow(rows, window, false, null);
         return rows;
+    }
+
+    private CandidatePlan addWindow(
+            CandidatePlan input,
+            LogicalQuery.Windowing window,
+            boolean isPresorted,
+            WindowAggregate.@Nullable RankLimit ranks) {
+        var sort =
+                new Sort(
+                        input.operator(), currentRow(), window.sortKeys(), false, slots.allocate());
+        window.calls().forEach(framed -> written.set(framed.call().slot()));
+        Estimate ordered = isPresorted ? input.estimate() : sorted(input.estimate(), input.rows());
+        return input.then(
+                new WindowAggregate(
+                        sort,
+                        isPresorted,
+                        window.partition().size(),
+                        window.calls(),
+                        ranks,
+                        slots.allocate()),
+                ordered.plus(input.rows() * window.calls().size() * Costs.RETURNED_ROW));
     }
 
     private CandidatePlan expandSets(CandidatePlan input, List<List<ProjectSet.SetCall>> levels) {

@@ -92,7 +92,7 @@ record SemiJoin(Source source, JoinType type, List<Conjunct> on) {
                     table.slots().get(slot)
                             && table.table().isNeverNull(slot - table.columns().getFirst().slot());
             case Source.Derived derived -> isNeverNullInResult(slot, derived.query());
-            case Source.Fixed _, Source.Union _ -> false;
+            case Source.Fixed _, Source.SetOperation _ -> false;
             case Source.Join join ->
                     (join.kind() != Source.JoinKind.FULL && isNeverNull(slot, join.left()))
                             || (join.kind() == Source.JoinKind.INNER

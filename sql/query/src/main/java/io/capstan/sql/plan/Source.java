@@ -6,6 +6,7 @@ import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.relation.BaseTable;
+import io.capstan.sql.syntax.Query;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
@@ -95,10 +96,12 @@ public sealed interface Source {
         }
     }
 
-    /// A UNION of any number of queries, each of which computes the `columns`.
+    /// A UNION of any number of queries, or an INTERSECT or EXCEPT of two. Each computes the
+    /// `columns`.
     ///
-    /// @param depth 1, and 1 more for each union that is nested on its left
-    record Union(
+    /// @param depth 1, and 1 more for each set operation that is nested on its left
+    record SetOperation(
+            Query.SetOperator operator,
             List<Derived> branches,
             boolean all,
             List<Expression> columns,
@@ -107,7 +110,7 @@ public sealed interface Source {
             BitSet dependencies)
             implements Source {}
 
-    /// Something that can be read in only one way, such as VALUES, a function or an EXCEPT.
+    /// Something that can be read in only one way, such as VALUES, a function or a recursion.
     record Fixed(Operator operator, double rows, BitSet slots, BitSet dependencies)
             implements Source {
         public Fixed withOutput(Compute.Output output) {

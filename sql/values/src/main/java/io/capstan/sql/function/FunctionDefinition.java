@@ -43,6 +43,11 @@ public record FunctionDefinition(
                 signature, volatility, isStrict, other, isBatchable, isReplayable, extension);
     }
 
+    public FunctionDefinition asStrict() {
+        return new FunctionDefinition(
+                signature, volatility, true, body, isBatchable, isReplayable, extension);
+    }
+
     FunctionDefinition asBatchable() {
         return new FunctionDefinition(
                 signature, volatility, isStrict, body, true, isReplayable, extension);

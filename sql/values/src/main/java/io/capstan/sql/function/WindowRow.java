@@ -8,6 +8,9 @@ public interface WindowRow {
 
     int partitionSize();
 
+    /// Unlike [#partitionSize], it reads no further than that row.
+    boolean hasRow(long index);
+
     /// The first row that sorts equal to this one.
     int peerStart();
 

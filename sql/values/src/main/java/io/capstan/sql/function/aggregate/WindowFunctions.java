@@ -40,7 +40,7 @@ public final class WindowFunctions {
         Object distance = argumentCount > 1 ? row.argument(row.index(), 1) : Long.valueOf(1);
         if (distance == null) return null;
         long index = row.index() + direction * (Long) distance;
-        if (index >= 0 && index < row.partitionSize()) return row.argument((int) index, 0);
+        if (row.hasRow(index)) return row.argument((int) index, 0);
         return argumentCount > 2 ? row.argument(row.index(), 2) : null;
     }
 
