@@ -193,12 +193,21 @@ final class Checkpoint {
                 target.query(
                         "SELECT number, kind, name FROM capstan_migration.steps WHERE kind NOT IN ('row security', 'trigger')");
         List<String> unknown =
-                added.matchingNoneOf(steps.stream().map(row -> row.text(2)).toList());
+                added.matchingNoneOf(
+                        Stream.concat(
+                                        steps.stream().map(row -> row.text(2)),
+                                        Stream.of(SourceLargeObjects.NAME))
+                                .toList());
         if (!unknown.isEmpty()
                 || added.patterns().stream().anyMatch(pattern -> pattern.contains("*")))
             throw new MigrationFailure(
                     "during a migration, a new --skip needs the full name of an object that is not created yet. "
                             + Migration.START_AGAIN);
+        if (added.contains(SourceLargeObjects.NAME))
+            target.execute(
+                    "UPDATE capstan_migration.state SET skips = array_append(skips, "
+                            + literal(SourceLargeObjects.NAME)
+                            + ")");
         for (Row row : steps) {
             if (!added.contains(row.text(2))) continue;
             target.execute(

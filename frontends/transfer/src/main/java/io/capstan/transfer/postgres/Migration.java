@@ -213,6 +213,7 @@ public final class Migration {
         checkpoint.runSteps(Stage.AFTER_SWITCH, progress);
         progress.say(
                 "switched: PostgreSQL refuses writes, and " + to + " takes them" + pause.get());
+        new SourceLargeObjects(source, checkpoint.skips()).remind(progress);
         progress.show(() -> "removing the slot");
         new Publication(source).remove();
         checkpoint.remove();

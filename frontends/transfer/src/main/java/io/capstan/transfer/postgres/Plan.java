@@ -24,7 +24,7 @@ record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
 
             var checks = new SourceChecks(source, report);
             checks.checkServer(sessions, skips);
-            checks.compareLocale(target);
+            checks.compareLocale(target, skips);
             for (SourceTable table : tables) {
                 progress.show(() -> "checking table " + table.name());
                 checks.checkTable(table);
@@ -58,7 +58,7 @@ record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
             List<Step> steps,
             Report report) {
         List<String> names = new ArrayList<>(source.texts("SELECT rolname FROM pg_roles"));
-        names.add(SourceChecks.LARGE_OBJECTS);
+        names.addAll(List.of(SourceLargeObjects.NAME, SourceChecks.LOCALE_NAME));
         skipped.forEach(table -> names.add(table.name()));
         steps.forEach(step -> names.add(step.name()));
         for (String pattern : given.matchingNoneOf(names))

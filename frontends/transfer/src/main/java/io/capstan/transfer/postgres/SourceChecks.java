@@ -13,7 +13,8 @@ final class SourceChecks {
 
     private static final int MAX_ROW_BYTES = 128 << 20;
 
-    static final String LARGE_OBJECTS = "pg_largeobject";
+    /// The name of the locale for `--skip`.
+    static final String LOCALE_NAME = "lc_collate";
 
     private static final String SERVER_PROBLEMS =
             """
@@ -86,27 +87,23 @@ final class SourceChecks {
                     "the user needs a replication connection, and so the attribute REPLICATION: "
                             + e.getMessage());
         }
-        if (hasLargeObjects(source, skips))
-            report.skippableProblem(
-                    "the source has large objects, whose changes PostgreSQL does not publish; copy them with pg_dump after the switch",
-                    LARGE_OBJECTS);
+        new SourceLargeObjects(source, skips).report(report);
         source.texts(NOTES).forEach(report::note);
     }
 
-    void compareLocale(Session target) {
+    /// A locale cannot change later, and it decides the results of queries.
+    void compareLocale(Session target, Skips skips) {
         String wanted = source.texts(LOCALE).getFirst();
-        if (!target.texts(LOCALE).contains(wanted))
-            report.note(
-                    "text will sort in another order; to keep it, create the target database with "
-                            + wanted);
+        boolean differs = !target.texts(LOCALE).contains(wanted);
+        if (differs && skips.contains(LOCALE_NAME)) report.staysBehind("the order of text");
+        else if (differs)
+            report.skippableProblem(
+                    "the source has another order of text; create the target database with "
+                            + wanted,
+                    LOCALE_NAME);
         else if (wanted.endsWith(".UTF-8'"))
             report.note(
                     "text will sort by ICU's rules for its language, which treat punctuation otherwise than the C library");
-    }
-
-    static boolean hasLargeObjects(Session source, Skips skips) {
-        return !skips.contains(LARGE_OBJECTS)
-                && source.holds("EXISTS (SELECT FROM pg_largeobject_metadata)");
     }
 
     void checkTable(SourceTable table) {

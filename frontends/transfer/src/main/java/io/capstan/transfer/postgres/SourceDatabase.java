@@ -82,9 +82,7 @@ final class SourceDatabase {
         if (!new WriteFence(session).unguarded(tables).isEmpty())
             throw new MigrationFailure(
                     "a trigger capstan_migration in the source was disabled; repeat the command");
-        if (SourceChecks.hasLargeObjects(session, skips))
-            throw new MigrationFailure(
-                    "the source now has large objects, whose changes PostgreSQL does not publish; remove them");
+        new SourceLargeObjects(session, skips).requireSkipped();
         if (session.holds(
                 "EXISTS (SELECT subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid"
                         + " WHERE subenabled AND datname = current_database())"))

@@ -50,6 +50,7 @@ class DocsTest {
                     "tail",
                     "sed",
                     "export",
+                    "psql",
                     "pg_dump",
                     "pg_restore");
 

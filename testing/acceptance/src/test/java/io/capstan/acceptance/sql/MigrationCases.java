@@ -211,6 +211,76 @@ abstract class MigrationCases {
     }
 
     @Test
+    void largeObjectsStopTheMoveUntilTheUserTakesThemOver() throws Exception {
+        source("CREATE TABLE scans (page oid PRIMARY KEY); SELECT lo_create(1)");
+        assertThat(migrate(ExitCode.FAILED, "--once"))
+                .contains("add --skip pg_largeobject", "nothing was changed");
+        source("SELECT lo_unlink(1)");
+        migrate(ExitCode.OK, "--once", "--no-compare");
+        source(
+                """
+                INSERT INTO scans VALUES (lo_from_bytea(7, repeat('scan', 20000)::bytea));
+                GRANT SELECT ON LARGE OBJECT 7 TO PUBLIC; COMMENT ON LARGE OBJECT 7 IS 'first'
+                """);
+        assertThat(migrate(ExitCode.FAILED, "--switch", "--max-pause=60", "--no-compare"))
+                .contains("add --skip pg_largeobject");
+        source("INSERT INTO scans VALUES (lo_create(0))");
+        runAdvisedDump(migrate(ExitCode.OK, "--switch", "--max-pause=60", "--skip=pg_largeobject"));
+        String objects =
+                "SELECT (page, md5(lo_get(page)), lomacl)::text FROM scans JOIN pg_largeobject_metadata ON oid = page ORDER BY page";
+        assertThat(target(objects)).isEqualTo(source(objects));
+    }
+
+    private void runAdvisedDump(String printed) throws IOException, InterruptedException {
+        String command =
+                printed.substring(printed.indexOf("pg_dump "))
+                        .lines()
+                        .findFirst()
+                        .orElseThrow()
+                        .replace("FROM_URL", "'" + sourceUrl() + "'")
+                        .replace("TO_URL", "'" + targetUrl() + "'");
+        Process shell =
+                new ProcessBuilder("sh", "-c", "PATH=" + PostgresServer.PROGRAMS + "; " + command)
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(shell.getInputStream().readAllBytes(), UTF_8);
+        assertThat(shell.waitFor()).as(output).isZero();
+    }
+
+    @Test
+    void theLocaleLargeValuesAndTypesOfExtensionsArrive() throws SQLException {
+        String locale = "LOCALE_PROVIDER icu ICU_LOCALE 'sv'";
+        source("CREATE DATABASE swedish TEMPLATE template0 ENCODING UTF8 " + locale);
+        target("CREATE DATABASE swedish");
+        database = "swedish";
+        assertThat(migrate(ExitCode.FAILED, "--once")).contains(locale, "nothing was changed");
+        assertThat(migrate(ExitCode.OK, "--check", "--skip=lc_collate"))
+                .contains("order of text stays behind");
+        run(cluster.url(), "DROP DATABASE swedish");
+        run(cluster.url(), "CREATE DATABASE swedish " + locale);
+        source(
+                """
+                CREATE EXTENSION hstore; CREATE EXTENSION ltree;
+                CREATE TABLE pages (path ltree PRIMARY KEY, title text UNIQUE, tags hstore, head xml, body text);
+                CREATE INDEX ON pages USING gin (tags); CREATE INDEX ON pages USING gist (path);
+                INSERT INTO pages VALUES ('a', 'ä', 'k=>NULL', '<?xml version="1.0" encoding="UTF-8"?><a>ö</a>', repeat('å', 600000)),
+                  ('a.b', 'Z', '"x y"=>1', 'text <b/>', ''), ('a.c', 'b', '', '', NULL);
+                CREATE TABLE keyless AS TABLE pages; ALTER TABLE keyless REPLICA IDENTITY FULL
+                """);
+        migrate(ExitCode.OK, "--once", "--no-compare");
+        for (String table : List.of("pages", "keyless"))
+            source(
+                    """
+                    UPDATE # SET tags = tags || 'n=>2', path = 'top' || path; DELETE FROM # WHERE title = 'b';
+                    INSERT INTO # VALUES ('d', 'd', NULL, ('<a>' || repeat('x', 1100000) || '</a>')::xml)
+                    """
+                            .replace("#", table));
+        assertThat(migrate(ExitCode.OK, "--switch", "--max-pause=60")).contains("equal: 6 rows");
+        String rows = "SELECT title || md5(pages::text) FROM pages ORDER BY title";
+        assertThat(target(rows)).startsWith("d").isEqualTo(source(rows));
+    }
+
+    @Test
     void aSourceThatWouldTakeTheCommandForItsStandbyIsRefused() throws Exception {
         setStandbyNames("*");
         try {
