@@ -42,6 +42,7 @@ public final class ServerOptions {
                     "import",
                     "export",
                     "capstan feed",
+                    "sink create",
                     "scan",
                     "backup create",
                     "restore",
