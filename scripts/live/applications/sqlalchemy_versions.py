@@ -1,11 +1,10 @@
 """Optimistic locking by xmin, on rows with an hstore. Argument: the database's URL."""
 import sys
 
-from sqlalchemy import FetchedValue, Integer, create_engine, inspect, select, text
+from sqlalchemy import Column, FetchedValue, Integer, create_engine, inspect, select, text
 from sqlalchemy.dialects.postgresql import HSTORE
 from sqlalchemy.orm import DeclarativeBase, Session, mapped_column
 from sqlalchemy.orm.exc import StaleDataError
-from sqlalchemy.types import NullType
 
 
 class Base(DeclarativeBase):
@@ -16,7 +15,7 @@ class Locker(Base):
     __tablename__ = "lockers"
     id = mapped_column(Integer, primary_key=True)
     gear = mapped_column(HSTORE)
-    xmin = mapped_column(NullType, system=True, server_default=FetchedValue())
+    xmin = Column(system=True, server_default=FetchedValue())
     __mapper_args__ = {"version_id_col": xmin, "version_id_generator": False}
 
 
