@@ -50,6 +50,13 @@ class PlannerTest {
     }
 
     @Test
+    void theFirstColumnOfARowComparisonIsEstimatedOnce() {
+        db.execute("analyze");
+        assertThat(db.rows("explain select * from orders where (total, id) < (25, 2)").getFirst())
+                .containsPattern("rows=2[0-9] ");
+    }
+
+    @Test
     void aLongOrReadsOnlyItsKeys() {
         db.store().scanInParts();
         String query =

@@ -88,18 +88,28 @@ final class Disjunctions {
 
     /// In `a >= x AND (a > x OR b > y)`, the second alternative adds only rows with `a = x`.
     private static Optional<Conjunct> tie(Expression first, List<Conjunct> known, Planner planner) {
-        if (!(first instanceof Call strict) || !(strict.isInfix("<") || strict.isInfix(">")))
-            return Optional.empty();
-        List<Expression> sides = strict.operands();
-        boolean isBounded =
-                known.stream()
-                        .anyMatch(other ->
-                                other.expression() instanceof Call loose
-                                        && loose.isInfix(strict.function().name() + "=")
-                                        && Expressions.same(loose.operands(), sides));
-        return isBounded
+        List<Expression> sides = first.operands();
+        return isStrictFormOfAny(first, known.stream().map(Conjunct::expression).toList())
                 ? planner.comparison(sides.getFirst(), "=", sides.getLast()).map(Conjunct::new)
                 : Optional.empty();
+    }
+
+    /// Whether the condition is such an OR, and so drops only rows at a bound that is known.
+    static boolean onlyBreaksTies(Expression condition, List<Expression> known) {
+        return condition instanceof LogicalExpression.Or(List<Expression> parts)
+                && !parts.isEmpty()
+                && known.size() <= MAX_PARTS
+                && isStrictFormOfAny(parts.getFirst(), known);
+    }
+
+    private static boolean isStrictFormOfAny(Expression bound, List<Expression> known) {
+        return bound instanceof Call strict
+                && (strict.isInfix("<") || strict.isInfix(">"))
+                && known.stream()
+                        .anyMatch(other ->
+                                other instanceof Call loose
+                                        && loose.isInfix(strict.function().name() + "=")
+                                        && Expressions.same(loose.operands(), strict.operands()));
     }
 
     static List<Expression> parts(Expression alternative) {

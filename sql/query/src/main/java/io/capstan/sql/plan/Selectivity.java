@@ -48,7 +48,7 @@ record Selectivity(Planner planner, Estimator estimator, BitSet own) {
                                 Expressions.slots(bounds.getFirst().subject()),
                                 _ -> new ArrayList<>())
                         .add(condition);
-            else product *= of(condition);
+            else if (!Disjunctions.onlyBreaksTies(condition, conditions)) product *= of(condition);
         }
         for (List<Expression> bounds : boundsBySlots.values()) product *= range(bounds);
         return product;
