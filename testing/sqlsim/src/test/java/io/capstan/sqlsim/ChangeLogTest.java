@@ -26,6 +26,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.MemoryLocation;
 import java.time.Duration;
@@ -142,6 +143,19 @@ class ChangeLogTest extends SimulatedSqlCases {
                         progress)
                 .run();
         return sql.execute(query).numbers();
+    }
+
+    @Test
+    void noMomentLacksTheDraftOfADatabase() {
+        with(() -> {
+            String draft = KeyspaceNames.ofDatabase(KeyspaceNames.draft(Long.MAX_VALUE / 10, 1));
+            create(draft);
+            recorded();
+            HybridTime beforeDrop = mark();
+            client.dropTable(draft);
+            recorded();
+            assertThat(missing(beforeDrop)).isEmpty();
+        });
     }
 
     @Test

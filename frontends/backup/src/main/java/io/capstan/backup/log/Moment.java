@@ -12,6 +12,7 @@ import io.capstan.backup.format.Segment;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.backup.store.ForwardingLocation;
 import io.capstan.core.time.HybridTime;
+import io.capstan.sql.layout.KeyspaceNames;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
@@ -132,7 +133,7 @@ public record Moment(Manifest manifest, BackupLocation files, List<String> damag
                 selection.equals(USERS)
                         ? List.of()
                         : selection.select(
-                                segment.tables(),
+                                withoutDrafts(segment, time),
                                 table -> table.asOf(time).groupName(),
                                 "the log at " + text(time));
         var replay =
@@ -147,6 +148,13 @@ public record Moment(Manifest manifest, BackupLocation files, List<String> damag
                 new MomentTables(backup, time, files, replay).manifest(tables, segment, selection),
                 files,
                 damage);
+    }
+
+    /// The draft of a database is never restored, so no moment lacks one that was dropped.
+    private static List<LoggedTable> withoutDrafts(Segment segment, HybridTime time) {
+        return segment.tables().stream()
+                .filter(table -> KeyspaceNames.draftedAtMicros(table.asOf(time).name()).isEmpty())
+                .toList();
     }
 
     private static Manifest lastBackup(

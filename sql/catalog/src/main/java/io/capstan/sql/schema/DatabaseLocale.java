@@ -36,13 +36,18 @@ public record DatabaseLocale(String sortLocale, String characterLocale, String i
         if (equals(CODE_POINTS)) return null;
         String locale =
                 icuLocale.isEmpty()
-                        ? sortLocale
+                        ? plainSortLocale()
                         : icuLocale.contains("@")
                                 ? icuLocale
                                 : icuLocale.replaceFirst("\\..*", "").replace('_', '-');
         Collation collation =
                 new BuiltInCollation(oid(), "default", provider(), locale).collation();
         return collation.isByCodePoints() ? null : collation;
+    }
+
+    /// Windows also writes `en-US`, and the currency in `de_DE@euro` does not change the order.
+    private String plainSortLocale() {
+        return sortLocale.replace("@euro", "").replaceFirst("^([a-z]{2,3})-", "$1_");
     }
 
     @Override

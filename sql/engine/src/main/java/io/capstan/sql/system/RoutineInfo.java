@@ -129,7 +129,7 @@ record RoutineInfo(CatalogObjects objects, RoutineDefinition definition) impleme
 
     String typeName(DeclaredType type) {
         return type instanceof DeclaredType.Concrete(SqlType concrete)
-                        && concrete.userType() != null
+                        && (concrete.userType() != null || concrete.kind().isLaterBuiltIn())
                 ? objects.session()
                         .objectName(TypeKind.REGTYPE, Integer.toUnsignedLong(concrete.oid()))
                 : type.asType().displayName();

@@ -8,6 +8,8 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.DatabaseCreation;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DatabaseCreationTest {
     private static final String CREATE = "create database shop locale 'en_US.UTF-8'";
@@ -44,6 +46,17 @@ class DatabaseCreationTest {
                         () -> DatabaseCreation.dropAbandonedDrafts(admin.store(), Long.MAX_VALUE));
         admin.execute(CREATE);
         assertThat(admin.connect("shop").rows("select 'a' < 'B'")).containsExactly("t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"en-US", "en-US.UTF-8", "de_DE@euro", "de_DE@euro.UTF-8"})
+    void aLocaleMayBeSpelledAsADumpOrAMigrationPrintsIt(String locale) {
+        admin.execute("create database shop locale '" + locale + "'");
+        assertThat(
+                        admin.connect("shop")
+                                .rows(
+                                        "select 'a' < 'B', datcollate from pg_database where datname = 'shop'"))
+                .containsExactly("t|" + locale);
     }
 
     private long[] draftTimes() {

@@ -92,6 +92,16 @@ final class LaterBuiltInsTest {
     }
 
     @Test
+    void theSignatureOfAFunctionNamesAHiddenTypeWithItsSchema() {
+        db.execute("create function f(a xml[]) returns xml return a[1]");
+        String signature = "select oid::regprocedure from pg_proc where proname = 'f'";
+        assertThat(db.rows(signature)).containsExactly("f(xml[])");
+        db.execute("create domain xml as int");
+        db.execute(db.rows("select pg_get_functiondef('f'::regproc)").getFirst());
+        assertThat(db.rows(signature)).containsExactly("f(pg_catalog.xml[])");
+    }
+
+    @Test
     void aTemporarySchemaThatIsNamedLastHidesNothing() {
         db.execute("create temp table pg_stat_wal (); create temp table xml ()");
         assertThat(db.rows("table pg_stat_wal")).isEmpty();
