@@ -52,8 +52,17 @@ class LocksTest extends SimulatedSqlCases {
     }
 
     @Test
-    void keyShareOfAnOlderVersionKeepsTheRowAndLosesNoUpdate() {
+    void keyShareMovesTheSnapshotIfNothingReadHasChanged() {
         run(one, "begin isolation level repeatable read", "select n from log");
+        run(two, "update t set n = 7");
+        assertThat(run(one, "select n from t where id = 1 for key share")).containsExactly(7L);
+        run(one, "update t set n = n + 1 where id = 1", "commit");
+        assertThat(run(two, "select n from t where id = 1")).containsExactly(8L);
+    }
+
+    @Test
+    void keyShareOfAnOlderVersionKeepsTheRowAndLosesNoUpdate() {
+        run(one, "begin isolation level repeatable read", "select n from t where id = 2");
         run(two, "update t set n = 7");
         assertThat(run(one, "select n from t where id = 1 for key share")).containsExactly(0L);
         assertThat(answer(two, "select n from t where id = 1 for update nowait"))

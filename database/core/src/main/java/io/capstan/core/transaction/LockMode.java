@@ -10,7 +10,7 @@ public enum LockMode {
 
     /// Only [#KEY_EXCLUSIVE], so it guards a row against programs that take that before they delete
     /// one. The commit fails if the row is gone. Under snapshot isolation the lock gives the row of
-    /// the snapshot, also if that has changed since. Needs cluster version 12.
+    /// the snapshot if that cannot move. Needs cluster version 12.
     KEY_SHARED,
 
     /// Writers and all other locks. Needs cluster version 12.

@@ -44,7 +44,11 @@ final class TransactionReads {
                 Optional.of(new Locking(LockMode.SHARED, WaitPolicy.WAIT));
     }
 
-    private record KeptKeys(SortedSet<Bytes> present, List<Bytes> skipped) {}
+    private static final class KeptKeys {
+        final SortedSet<Bytes> present = new TreeSet<>();
+        final List<Bytes> skipped = new ArrayList<>();
+        boolean hasChanged;
+    }
 
     private final TransactionRequests requests;
     private final TransactionBuffer buffer;
@@ -217,20 +221,34 @@ final class TransactionReads {
     }
 
     /// [#fetch] with a lock. [LockMode#KEY_SHARED] lets others change a row, so under snapshot
-    /// isolation it gives the rows of the snapshot, and only one that is gone is a conflict.
+    /// isolation a snapshot that cannot move is no conflict: its rows serve, unless one is gone.
     Promise<LockedRows> lock(TableBuffer table, List<Bytes> keys, Locking locking) {
         if (locking.mode() != LockMode.KEY_SHARED
                 || options.isolation() != Isolation.SNAPSHOT
                 || !hasSnapshot()) return fetch(table, keys, Optional.of(locking));
+        return keep(table.table, keys, locking.policy(), snapshot)
+                .then(newest ->
+                        (newest.hasChanged ? canMoveSnapshot() : Promise.of(false))
+                                .then(moves ->
+                                        moves
+                                                ? fetch(table, keys, Optional.of(locking))
+                                                : fetchKept(table, keys, newest)));
+    }
+
+    private Promise<LockedRows> fetchKept(TableBuffer table, List<Bytes> keys, KeptKeys newest) {
         return fetch(table, keys, Optional.empty())
-                .then(seen ->
-                        keep(table.table, keys, locking.policy())
-                                .map(newest -> {
-                                    newest.skipped().forEach(seen.rows()::remove);
-                                    if (!newest.present().containsAll(seen.rows().keySet()))
-                                        throw conflict("a locked row");
-                                    return new LockedRows(seen.rows(), newest.skipped());
-                                }));
+                .map(seen -> {
+                    newest.skipped.forEach(seen.rows()::remove);
+                    if (!newest.present.containsAll(seen.rows().keySet()))
+                        throw conflict("a locked row");
+                    return new LockedRows(seen.rows(), newest.skipped);
+                });
+    }
+
+    private Promise<Boolean> canMoveSnapshot() {
+        return Promise.from(() -> recheck(latestRead))
+                .map(unused -> true)
+                .recover(TransactionFailure.class, unused -> Promise.of(false));
     }
 
     /// Takes each lock in the table again, in the mode that it has.
@@ -286,17 +304,18 @@ final class TransactionReads {
 
     /// See [KeptRows].
     Promise<Nothing> requireKept(TableEntry table, SortedSet<Bytes> keys) {
-        return keep(table, keys, WaitPolicy.SKIP_LOCKED)
+        return keep(table, keys, WaitPolicy.SKIP_LOCKED, HybridTime.ZERO)
                 .map(newest -> {
-                    if (newest.present().size() < keys.size()) throw conflict("a locked row");
+                    if (newest.present.size() < keys.size()) throw conflict("a locked row");
                     return Nothing.NOTHING;
                 });
     }
 
     /// Locks with [LockMode#KEY_SHARED]. It is no read of the transaction, and leaves the snapshot
     /// alone.
-    private Promise<KeptKeys> keep(TableEntry table, Collection<Bytes> keys, WaitPolicy policy) {
-        var kept = new KeptKeys(new TreeSet<>(), new ArrayList<>());
+    private Promise<KeptKeys> keep(
+            TableEntry table, Collection<Bytes> keys, WaitPolicy policy, HybridTime since) {
+        var kept = new KeptKeys();
         TreeSet<Bytes> missing = new TreeSet<>(keys);
         return Promise.repeat(() -> {
             if (missing.isEmpty()) return Promise.of(Optional.of(kept));
@@ -306,11 +325,12 @@ final class TransactionReads {
                             ReadTime.atLeast(latestRead),
                             LockMode.KEY_SHARED,
                             policy,
-                            HybridTime.ZERO)
+                            since)
                     .map(outcome -> {
                         RowsRead read = (RowsRead) done(outcome).result();
-                        read.rows().forEach(row -> kept.present().add(row.key()));
-                        kept.skipped().addAll(read.skipped());
+                        read.rows().forEach(row -> kept.present.add(row.key()));
+                        kept.skipped.addAll(read.skipped());
+                        kept.hasChanged |= read.changed();
                         missing.addAll(read.unread());
                         return Optional.empty();
                     });
@@ -428,7 +448,7 @@ final class TransactionReads {
             snapshot = done.stamp();
             snapshotUsedCommitWait = waits;
             return hasOtherTimes && !isReadCommitted()
-                    ? recheck().map(unused -> read)
+                    ? recheck(snapshot).map(unused -> read)
                     : Promise.of(read);
         });
     }
@@ -436,12 +456,12 @@ final class TransactionReads {
     /// Under READ COMMITTED the caller has checked the statement's reads.
     Promise<Nothing> moveSnapshot(HybridTime later) {
         snapshot = later;
-        return isReadCommitted() ? Promise.done() : recheck();
+        return isReadCommitted() ? Promise.done() : recheck(snapshot);
     }
 
     /// Checks that everything read so far is the same in the new snapshot. Whatever prevents that
     /// counts as a conflict, because the transaction cannot go on.
-    private Promise<Nothing> recheck() {
+    private Promise<Nothing> recheck(HybridTime time) {
         if (!buffer.remembersAllReads() || buffer.forgotEarlierReads())
             throw new TransactionFailure(
                     ErrorCode.TRANSACTION_CONFLICT,
@@ -454,12 +474,12 @@ final class TransactionReads {
                 PartSplitter.split(reads, TransactionLimits.MAX_PART_ROWS).stream()
                         .flatMap(List::stream)
                         .toList(),
-                this::recheck);
+                part -> recheck(time, part));
     }
 
-    private Promise<Nothing> recheck(CommitRequest.TablePart part) {
+    private Promise<Nothing> recheck(HybridTime time, CommitRequest.TablePart part) {
         var earlier = new RowsToRead.Recheck(part.rows().keyReads(), part.rows().pageReads());
-        return isSameAt(snapshot, part.table(), earlier)
+        return isSameAt(time, part.table(), earlier)
                 .map(isSame -> {
                     if (!isSame) throw conflict("a row");
                     return Nothing.NOTHING;

@@ -121,7 +121,7 @@ public interface KvTransaction {
     ///
     /// Above READ COMMITTED, a value newer than the snapshot moves the snapshot forward if nothing
     /// read so far has changed, and is a `SERIALIZATION` failure otherwise. But under snapshot
-    /// isolation, [LockMode#KEY_SHARED] gives the values of the snapshot, and fails if a row is
+    /// isolation, [LockMode#KEY_SHARED] then gives the values of the snapshot, unless a row is
     /// gone.
     List<@Nullable Bytes> lockAll(String keyspace, List<Bytes> keys, LockMode mode);
 

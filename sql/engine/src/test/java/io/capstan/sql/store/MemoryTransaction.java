@@ -238,7 +238,6 @@ final class MemoryTransaction implements KvTransaction {
         long newest = database.read(address, database.time).time();
         if (mode == LockMode.KEY_SHARED) {
             if (!locked.containsKey(address)) undo.add(() -> database.locks.release(this, address));
-            if (isolation == Isolation.SNAPSHOT) return keptValue(address);
         } else if (locked.putIfAbsent(address, newest) == null) {
             undo.add(() -> {
                 locked.remove(address);
@@ -247,7 +246,12 @@ final class MemoryTransaction implements KvTransaction {
             });
         }
         if (newest > snapshot && isolation != Isolation.READ_COMMITTED) {
-            verify(read, scanned);
+            try {
+                verify(read, scanned);
+            } catch (KvException conflict) {
+                if (mode != LockMode.KEY_SHARED || isolation != Isolation.SNAPSHOT) throw conflict;
+                return keptValue(address);
+            }
             snapshot = database.time;
         }
         return value(address, database.time);

@@ -85,10 +85,9 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
-        // A row that was read cannot move the snapshot, so its lock fails if it has changed.
-        if (transaction.rowLocks().hasFixedSnapshot()
-                && modeOf(lock) != KvTransaction.LockMode.KEY_SHARED
-                && areRows(keys)) {
+        // A row that was read cannot move the snapshot, so its lock gives no newer version.
+        if (transaction.rowLocks().hasFixedSnapshot() && areRows(keys)) {
+
             prepareToLock();
             var _ = getAll(keys);
         }
