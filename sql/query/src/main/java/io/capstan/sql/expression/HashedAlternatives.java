@@ -22,6 +22,10 @@ final class HashedAlternatives {
 
     private static final int UNHASHED_ROWS = 3;
 
+    /// The keys take at most one such part of the statement's free memory. Further alternatives are
+    /// tested one by one.
+    private static final int FREE_MEMORY_DIVISOR = 4;
+
     final List<Expression> alternatives;
     private final List<Expression> columns = new ArrayList<>();
     private final Map<List<Object>, List<Integer>> byKey = new LinkedHashMap<>();
@@ -53,14 +57,16 @@ final class HashedAlternatives {
         for (Equality each : equalities(alternatives.get(alternatives.size() / 2)))
             columns.add(each.column());
         if (columns.isEmpty()) return;
+        MemoryBudget memory = execution.memory().newShare();
+        long limitBytes = memory.freeBytes() / FREE_MEMORY_DIVISOR;
         for (int i = 0; i < alternatives.size(); i++) {
             execution.step();
-            List<Object> key = requiredKey(alternatives.get(i), execution);
+            List<Object> key = memory.reservedBytes() < limitBytes ? requiredKey(alternatives.get(i), execution) : null;
             if (key == null) {
                 others.add(i);
                 continue;
             }
-            execution.memory().reserveHashEntry(key.toArray());
+            memory.reserveHashEntry(key.toArray());
             byKey.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(i);
         }
     }
