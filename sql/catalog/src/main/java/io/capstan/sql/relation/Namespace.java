@@ -116,6 +116,12 @@ public interface Namespace {
         return forStoredText(Bindings.NONE);
     }
 
+    /// Whether they are those of a text of the catalog. Its author needed USAGE of the schemas of
+    /// its routines, and those who run it do not.
+    default boolean isForStoredText() {
+        return false;
+    }
+
     /// The names in the defaults of a routine's parameters.
     default Namespace forDefaults(int routineOid) {
         return this;

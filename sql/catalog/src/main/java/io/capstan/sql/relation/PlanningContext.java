@@ -25,6 +25,9 @@ public interface PlanningContext extends StatementContext {
     /// Fails with 42501 unless the user may call the routine.
     void requireExecute(int routineOid);
 
+    /// Fails with 42501 unless the user has USAGE of the routine's schema.
+    void requireUsageFor(int routineOid);
+
     /// Whether the user may call the routine, and has the rights that its body needs. No refusal is
     /// audited.
     boolean mayRun(int routineOid, List<Need> needs, List<Integer> namedOids);

@@ -205,7 +205,17 @@ public final class EditRules {
             if (kind == PrivilegeClass.TYPE
                     || (kind == PrivilegeClass.FUNCTION && isTrigger(entry)))
                 access.require(used, kind.all());
+            if (kind == PrivilegeClass.FUNCTION && namesFunctions(entry))
+                access.requireReachable(List.of(oid));
         }
+    }
+
+    /// Calls in the texts of other entries are checked when those are bound.
+    private static boolean namesFunctions(CatalogEntry entry) {
+        if (entry instanceof TriggerDefinition trigger) return trigger.origin() == 0;
+        return entry instanceof SchemaObject object
+                && (object.kind() == SchemaObjectKind.AGGREGATE
+                        || object.kind() == SchemaObjectKind.OPERATOR);
     }
 
     private static List<Integer> usedOids(CatalogEntry entry) {

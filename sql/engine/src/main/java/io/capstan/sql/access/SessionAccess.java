@@ -320,6 +320,26 @@ public final class SessionAccess {
             rights().catalog().entry(oid).map(EditRules::schemaOid).ifPresent(this::requireUsage);
     }
 
+    /// For the objects that a definition or an expression of a routine names. As in the search
+    /// path, [EarlierGrants] can stand in for USAGE of their schemas.
+    public void requireReachable(List<Integer> oids) {
+        if (oids.isEmpty() || isSuperuser()) return;
+        Rights now = rights();
+        for (int oid : oids)
+            now.catalog()
+                    .entry(oid)
+                    .flatMap(entry ->
+                            now.catalog()
+                                    .object(SchemaDefinition.class, EditRules.schemaOid(entry)))
+                    .filter(schema -> !reaches(now, schema))
+                    .ifPresent(schema -> requireUsage(schema.oid()));
+    }
+
+    private boolean reaches(Rights held, SchemaDefinition schema) {
+        return held.mayUse(schema)
+                || (roles.policy().isPresent() && new EarlierGrants(held).reachAnyIn(schema));
+    }
+
     /// The search path without the schemas that the user may not use.
     public List<String> usable(List<String> searchPath) {
         if (isSuperuser()) return searchPath;
@@ -333,13 +353,7 @@ public final class SessionAccess {
                                     .filter(name ->
                                             now.catalog()
                                                     .schema(name)
-                                                    .map(schema ->
-                                                            now.mayUse(schema)
-                                                                    || (roles.policy().isPresent()
-                                                                            && new EarlierGrants(
-                                                                                            now)
-                                                                                    .reachAnyIn(
-                                                                                            schema)))
+                                                    .map(schema -> reaches(now, schema))
                                                     .orElse(true))
                                     .toList());
         return usablePath.usable();

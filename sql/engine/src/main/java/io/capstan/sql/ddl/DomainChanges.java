@@ -155,6 +155,7 @@ record DomainChanges(SchemaEdit edit) {
 
     /// See [DomainDefinition#dependencies].
     private StoredExpression stored(String sql, StatementBinder binder, DomainDefinition domain) {
+        edit.access().requireReachable(binder.namedRoutines());
         return new NewTexts(edit)
                 .expression(
                         sql,

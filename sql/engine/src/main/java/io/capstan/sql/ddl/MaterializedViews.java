@@ -7,6 +7,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.IndexDefinition;
@@ -36,6 +37,9 @@ record MaterializedViews(SchemaEdit edit) {
         StatementBinder binder =
                 StatementBinder.forDefinitions(edit.context().names()).withoutPolicies();
         List<ViewDefinition.Dependency> dependencies = dependencies(written.query(), binder);
+        edit.access().requireReachable(binder.namedRoutines());
+        edit.access()
+                .requireReachable(binder.namedRelations().stream().map(Relation::oid).toList());
         int schemaOid = edit.schemaFor(written.name());
         String name = written.name().name();
         if (!edit.claimName(schemaOid, name, written.ifNotExists())) return OptionalLong.empty();

@@ -141,6 +141,7 @@ record Policies(SchemaEdit edit) {
         StatementBinder binder = StatementBinder.forDefinitions(names).withoutPolicies();
         RowExpression bound = bind(binder, table, written.expr());
         if (binder.readsThePast()) throw SqlException.unsupported("AS OF SYSTEM TIME in a policy");
+        edit.access().requireReachable(binder.namedRoutines());
         for (Relation named : binder.namedRelations())
             edit.catalog()
                     .object(RelationDefinition.class, named.oid())

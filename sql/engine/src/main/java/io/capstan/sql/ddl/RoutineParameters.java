@@ -33,6 +33,7 @@ final class RoutineParameters {
         isProcedure = kind == SchemaObjectKind.PROCEDURE;
         binder = StatementBinder.forDefinitions(edit.context().names());
         for (RoutineDdl.Parameter written : list) parameters.add(resolve(written));
+        edit.access().requireReachable(binder.namedRoutines());
         if (parameters.stream().filter(each -> each.mode().isInput()).count() > MAX_INPUTS)
             throw SqlErrors.of(
                     SqlState.TOO_MANY_ARGUMENTS,

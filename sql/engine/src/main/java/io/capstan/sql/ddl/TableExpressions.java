@@ -57,6 +57,7 @@ final class TableExpressions {
     }
 
     StoredExpression store(RowExpression expression) {
+        edit.access().requireReachable(binder.namedRoutines());
         List<Integer> columns =
                 expression.columns().stream()
                         .map(position -> table.columns().get(position).number())

@@ -25,12 +25,14 @@ final class TriggerConditions {
     private final NewTexts texts;
     private final Relation relation;
     private final TriggerDefinition.Event event;
+    private final SchemaEdit edit;
     private final StatementBinder binder;
     private final Set<Integer> columns = new TreeSet<>();
     private final Set<String> wholeRows = new TreeSet<>();
 
     TriggerConditions(
             SchemaEdit edit, RelationDefinition definition, TriggerDefinition.Event event) {
+        this.edit = edit;
         this.definition = definition;
         this.relation = edit.context().names().relation(definition);
         this.event = event;
@@ -45,6 +47,7 @@ final class TriggerConditions {
                         .andQualified("new", relation)
                         .condition(condition, Clause.TRIGGER_WHEN)
                         .sql();
+        edit.access().requireReachable(binder.namedRoutines());
         Exprs.forEach(condition, this::check);
         // A whole row must keep meaning all columns, also those that are added later.
         for (String row : wholeRows)

@@ -82,6 +82,7 @@ record ViewAlteration(SchemaEdit edit, int viewOid) {
                                     value.expr(),
                                     new Column(column.name(), column.type(), column.number()),
                                     Clause.COLUMN_DEFAULT);
+            edit.access().requireReachable(binder.namedRoutines());
             stored =
                     new ColumnDefault.Value(
                             new NewTexts(edit)

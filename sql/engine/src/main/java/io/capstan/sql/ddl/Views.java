@@ -36,6 +36,9 @@ record Views(SchemaEdit edit) {
         StatementBinder binder =
                 StatementBinder.forDefinitions(edit.context().names()).withoutPolicies();
         QueryPlan query = binder.query(create.query());
+        edit.access().requireReachable(binder.namedRoutines());
+        edit.access()
+                .requireReachable(binder.namedRelations().stream().map(Relation::oid).toList());
         if (binder.readsThePast()) throw SqlException.unsupported("AS OF SYSTEM TIME in a view");
         List<ViewDefinition.Dependency> dependencies =
                 dependencies(

@@ -40,6 +40,8 @@ public final class EmbeddedExpression extends Embedded {
         // A STABLE routine sees what its statement sees, so a VOLATILE caller must begin one.
         if (bound == null || (bound.callsStableRoutines() && !frame.isReadOnly()))
             return evaluateQuery(frame);
+        if (!bound.namedRoutines().isEmpty())
+            frame.session().requireReachable(bound.namedRoutines());
         Object value = bound.expression().evaluate(frame.execution(bound.slotCount()));
         type = bound.type();
         return value;

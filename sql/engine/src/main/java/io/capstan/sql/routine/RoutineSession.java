@@ -33,6 +33,9 @@ public interface RoutineSession {
     /// Leaves the event loop, to compile or to run a statement that is not declared replayable.
     void requireThread();
 
+    /// Fails with 42501 if one of the routines is in a schema that is closed to the user.
+    void requireReachable(List<Integer> routineOids);
+
     /// The memory of the running statement.
     MemoryBudget memory();
 

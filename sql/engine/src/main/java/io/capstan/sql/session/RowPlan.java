@@ -193,7 +193,6 @@ final class RowPlan implements Plan {
 
     /// For a [DirectRun]. It checks the privileges.
     RowCursor openWithoutTransaction(@Nullable Object[] parameters) {
-        for (int oid : bound.namedOids()) context.access().requireUsageFor(oid);
         return ((Reading) body).plan().open(bound.start(context, parameters));
     }
 
@@ -282,7 +281,6 @@ final class RowPlan implements Plan {
         if (!onlyReads()) context.transaction().levels().beginWrite(tables(), callsRoutines());
         context.transaction().local().announce(callsRoutines());
         for (TableDefinition table : tables()) context.transaction().announce(table);
-        for (int oid : bound.namedOids()) context.access().requireUsageFor(oid);
         if (bound.locksRows() && context.state().isInBlock()) requireLockableTables();
         if (!onlyReads()) context.allowStaging();
         if (othersMayWrite) {

@@ -158,6 +158,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
+    public void requireUsageFor(int routineOid) {
+        access.requireUsageFor(routineOid);
+    }
+
+    @Override
     public boolean mayRun(int routineOid, List<Need> needs, List<Integer> namedOids) {
         return access.mayRun(routineOid, needs, namedOids);
     }

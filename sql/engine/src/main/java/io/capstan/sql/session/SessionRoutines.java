@@ -336,6 +336,11 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     }
 
     @Override
+    public void requireReachable(List<Integer> routineOids) {
+        context.access().requireReachable(routineOids);
+    }
+
+    @Override
     public String assignment(String name, List<String> values) {
         String value =
                 values.isEmpty()
@@ -374,6 +379,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                             .toList();
             if (!fields.isEmpty()) row = SqlType.record(fields);
         }
+        requireReachable(binder.namedRoutines());
         binder.namedRelations().forEach(relation -> used.add(relation.oid()));
         if (statement instanceof Dml dml)
             names().find(dml.table().name()).ifPresent(table -> used.add(table.oid()));

@@ -534,6 +534,11 @@ public final class CatalogNamespace implements Namespace {
     }
 
     @Override
+    public boolean isForStoredText() {
+        return isForStoredText;
+    }
+
+    @Override
     public Namespace forDefaults(int routineOid) {
         return forStoredText(ObjectProperty.INPUT_BINDINGS.bindings(catalog, routineOid));
     }

@@ -13,7 +13,14 @@ class LongOrTest {
     void keysThatDoNotFitIntoMemoryAreTestedOneByOne() {
         var db = new TestDatabase();
         db.execute("set capstan.statement_memory = '1MB'");
-        String keys = IntStream.range(0, 7_000).mapToObj(i -> "a = " + i + " and b = " + i).collect(Collectors.joining(" or "));
-        assertThat(db.rows("select count(*) from generate_series(0, 8000, 1000) a, generate_series(0, 8000, 2000) b where " + keys)).containsExactly("4");
+        String keys =
+                IntStream.range(0, 7_000)
+                        .mapToObj(i -> "a = " + i + " and b = " + i)
+                        .collect(Collectors.joining(" or "));
+        assertThat(
+                        db.rows(
+                                "select count(*) from generate_series(0, 8000, 1000) a, generate_series(0, 8000, 2000) b where "
+                                        + keys))
+                .containsExactly("4");
     }
 }

@@ -125,6 +125,7 @@ public final class BoundStatement {
     }
 
     public void requirePrivileges(StatementContext context) {
+        for (int oid : namedOids) ((PlanningContext) context).requireUsageFor(oid);
         for (InlinedFunctions.Permission each : permissions)
             if (each.wasHeld()) ((PlanningContext) context).requireExecute(each.routineOid());
         for (Need each : needs) context.require(each);
@@ -133,11 +134,6 @@ public final class BoundStatement {
     /// An estimate of the memory that its plan takes.
     public long planBytes() {
         return planBytes;
-    }
-
-    /// The objects other than relations that it names itself.
-    public List<Integer> namedOids() {
-        return namedOids;
     }
 
     /// Whether it was bound for other policies of row-level security, or other rights to its

@@ -122,7 +122,8 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
                                 ? Volatility.STABLE
                                 : definition.volatility());
         binder.state().typeUses.noteCall(function);
-        if (binder.scope().namespace().viewOid() == 0)
+        if (binder.scope().namespace().viewOid() == 0
+                && !binder.scope().namespace().isForStoredText())
             binder.state().needs.noteNamed(match.routine().identity().oid());
         return new Bound(match, function, arguments);
     }

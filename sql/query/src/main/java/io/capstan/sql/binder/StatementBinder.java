@@ -106,7 +106,11 @@ public final class StatementBinder {
 
     /// An expression that needs no query around it, and the slots of its executions.
     public record Direct(
-            Expression expression, SqlType type, int slotCount, boolean callsStableRoutines) {}
+            Expression expression,
+            SqlType type,
+            int slotCount,
+            boolean callsStableRoutines,
+            List<Integer> namedRoutines) {}
 
     /// Null if the expression has an aggregate, window or set-returning call.
     public @Nullable Direct direct(Expr expr) {
@@ -119,7 +123,11 @@ public final class StatementBinder {
                         && calls.setCalls().isEmpty();
         return isPlain
                 ? new Direct(
-                        value, value.type(), state.slots.count(), state.called().stableRoutines())
+                        value,
+                        value.type(),
+                        state.slots.count(),
+                        state.called().stableRoutines(),
+                        namedRoutines())
                 : null;
     }
 
@@ -237,6 +245,11 @@ public final class StatementBinder {
     /// The oids of the types, routines and collations that the parts so far use.
     public List<Integer> usedObjects() {
         return state.usedObjects();
+    }
+
+    /// The oids of the routines that the parts so far name. They need USAGE of their schemas.
+    public List<Integer> namedRoutines() {
+        return List.copyOf(state.needs.namedOids());
     }
 
     public TypeUses typeUses() {

@@ -61,7 +61,10 @@ final class HashedAlternatives {
         long limitBytes = memory.freeBytes() / FREE_MEMORY_DIVISOR;
         for (int i = 0; i < alternatives.size(); i++) {
             execution.step();
-            List<Object> key = memory.reservedBytes() < limitBytes ? requiredKey(alternatives.get(i), execution) : null;
+            List<Object> key =
+                    memory.reservedBytes() < limitBytes
+                            ? requiredKey(alternatives.get(i), execution)
+                            : null;
             if (key == null) {
                 others.add(i);
                 continue;
