@@ -43,6 +43,7 @@ public final class ClearedBins implements Program {
 
     private final SqlRun run;
     private final int[] clearings = new int[BINS];
+    private final boolean[] wasSplit = new boolean[BINS];
 
     public ClearedBins(SqlRun run) {
         this.run = run;
@@ -60,8 +61,7 @@ public final class ClearedBins implements Program {
         switch (run.random().below(8)) {
             case 0, 1, 2 -> bin.fill();
             case 3, 4 -> bin.empty();
-            case 5 ->
-                    new ShardBounds(bin.client).splitAt(bin.table.id(), bin.key(KEYS_PER_BIN / 2));
+            case 5 -> bin.split();
             default -> bin.read(run.random().below(1_500));
         }
     }
@@ -92,6 +92,22 @@ public final class ClearedBins implements Program {
             return prefix.concat(Bytes.utf8(Integer.toString(index)));
         }
 
+        void split() {
+            wasSplit[number] = true;
+            new ShardBounds(client).splitAt(table.id(), key(KEYS_PER_BIN / 2));
+        }
+
+        /// Every other bin is split before it is cleared, and then refilled only in its upper half.
+        /// So one shard drops its range as a whole, right beside the new rows of its sibling.
+        private boolean isLopsided() {
+            return number % 2 == 1;
+        }
+
+        private Bytes keyToFill() {
+            int first = isLopsided() && clearings[number] > 0 ? KEYS_PER_BIN / 2 : 0;
+            return key(first + run.random().below(KEYS_PER_BIN - first));
+        }
+
         private String label(Transaction open) {
             return open.get(table, labelKey).map(row -> row.value().utf8()).orElse(NO_ROWS);
         }
@@ -106,9 +122,7 @@ public final class ClearedBins implements Program {
                                 check(label, open);
                                 for (long left = run.random().between(1, 6); left > 0; left--)
                                     open.put(
-                                            table,
-                                            key(run.random().below(KEYS_PER_BIN)),
-                                            Bytes.utf8("v" + run.nextNumber()));
+                                            table, keyToFill(), Bytes.utf8("v" + run.nextNumber()));
                                 open.put(
                                         table,
                                         labelKey,
@@ -122,6 +136,7 @@ public final class ClearedBins implements Program {
         /// Any number of sessions may do it at once, and any may stop halfway.
         void empty() {
             client.requireActive(Feature.CLEARED_RANGES, "clearing a range");
+            if (isLopsided() && !wasSplit[number]) split();
             String claim =
                     client.transact(
                             TransactionOptions.DEFAULT,
