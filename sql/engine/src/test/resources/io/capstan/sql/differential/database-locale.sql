@@ -1,5 +1,6 @@
 -- In a Swedish database: a, B, z, å, ä. By code point: B, a, z, ä, å.
 select 'a' < 'B', 'a' < 'B' collate "C", 'a' < 'B' collate "default", 'a'::name < 'B', 'B' between 'a' and 'c', 'a' < any ('{B}');
+select w::name > '_1', w::name < 'B', w::name < 'B'::text, w::name between 'A' and 'Z' from (values ('B'), ('a')) v (w);
 select greatest('a', 'B'), least('ä', 'å'), ('a', 1) < ('B', 1), array['a'] < array['B'], 'a'::char(2) < 'B', upper('ß'), chr(97) < chr(66);
 select datlocprovider, datcollate, datctype, daticulocale, current_setting('lc_collate') from pg_database where datname = current_database();
 create domain word as text check (value >= 'a');

@@ -175,8 +175,16 @@ public final class FunctionCatalog {
     }
 
     private ResolvedCall resolve(FunctionDefinition definition, List<SqlType> arguments) {
+        ResolvedCall call = TypeBinding.resolve(definition, arguments);
+        if (defaultCollation == null) return call;
+        // A literal that becomes a name has the collation of names, which prevails.
+        List<SqlType> typed = new ArrayList<>(arguments);
+        for (int i = 0; i < typed.size(); i++)
+            if (typed.get(i).isUnknown() && call.argumentTypes().get(i).is(SqlType.NAME))
+                typed.set(i, SqlType.NAME.orCollation(defaultCollation));
         return CollatedCalls.withDefault(
-                TypeBinding.resolve(definition, arguments), defaultCollation);
+                typed.equals(arguments) ? call : TypeBinding.resolve(definition, typed),
+                defaultCollation);
     }
 
     private static boolean isOfUser(FunctionDefinition operator) {
