@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 public final class Campaign {
     private Campaign() {}
 
-    /// Runs every seed and passes the results to `each` in the order of the seeds. Rethrows an
-    /// error of the simulator itself.
+    /// Runs every seed and passes the results to `each` in the order of the seeds. An error of the
+    /// simulator itself is thrown, and no further seed begins.
     public static CampaignReport run(CampaignOptions options, Consumer<SeedRun> each) {
         CampaignReport report = new CampaignReport(options);
         long begun = System.nanoTime();
@@ -31,10 +31,15 @@ public final class Campaign {
                 long drawn = seed;
                 runs.add(pool.submit(() -> run(plan(options, drawn))));
             }
-            for (Future<SeedRun> pending : runs) {
-                SeedRun run = await(pending);
-                report.add(run);
-                each.accept(run);
+            long seed = options.fromSeed();
+            try {
+                for (Future<SeedRun> pending : runs) {
+                    SeedRun run = await(pending, seed++);
+                    report.add(run);
+                    each.accept(run);
+                }
+            } finally {
+                runs.forEach(pending -> pending.cancel(false));
             }
         }
         report.setWallNanos(System.nanoTime() - begun);
@@ -72,7 +77,7 @@ public final class Campaign {
                 result, System.nanoTime() - begun, threads.getCurrentThreadCpuTime() - busy);
     }
 
-    private static SeedRun await(Future<SeedRun> pending) {
+    private static SeedRun await(Future<SeedRun> pending, long seed) {
         try {
             return pending.get();
         } catch (InterruptedException e) {
@@ -80,7 +85,8 @@ public final class Campaign {
             throw new IllegalStateException("interrupted while seeds were running", e);
         } catch (ExecutionException e) {
             throw new IllegalStateException(
-                    "a run failed with an error of the simulator", e.getCause());
+                    "seed " + seed + " failed with an error of the simulator: " + e.getCause(),
+                    e.getCause());
         }
     }
 }
