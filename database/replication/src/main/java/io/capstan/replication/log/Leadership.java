@@ -97,6 +97,7 @@ public final class Leadership {
             replica.reconfiguration.leadershipLost();
             replica.electionTimer.restartTimer();
             state.hadContact = false;
+            state.quiescent = false;
         }
         state.publishLeadership();
         replica.reads.leaderChanged();

@@ -117,6 +117,7 @@ public final class LeadershipTransfer {
             if (best == null || peer.match() > best.match()) best = peer;
         }
         if (best == null || !replica.canBeSucceeded(leader)) return false;
+        replica.quiescence.leaving(leader);
         leader.lease.release();
         if (best.match() >= state.commit) offerTo(best);
         replica.leadership.stepDown(why);

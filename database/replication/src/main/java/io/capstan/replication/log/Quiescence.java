@@ -79,6 +79,11 @@ public final class Quiescence {
         wake();
     }
 
+    /// The leader is about to step down. Its node stays alive, so nothing else may wake the others.
+    void leaving(Leader leader) {
+        if (leader.quiescing) wake();
+    }
+
     /// A message has arrived. It wakes the replica, unless it belongs to quiescence itself.
     public void received(Message message) {
         if (!state.quiescent) return;

@@ -7,6 +7,8 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation.MemberChange.AddLearner;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.ResourcePressure;
+import io.capstan.replication.log.TermMessage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +62,24 @@ final class QuiescenceTest {
             group.get(id).step(new ActorInput.PeerLivenessChanged<>(new NodeId(1), Liveness.DEAD));
         TestMember next = group.elect();
         assertThat(next.id.value()).isNotEqualTo(1);
+    }
+
+    @Test
+    void aQuiescentLeaderThatStepsDownIsReplacedAlthoughItsOfferIsLost() {
+        TestGroup group = quiescentGroup();
+        group.put(1, "b");
+        while (!group.get(1).raft().quiescent) group.advance(Duration.ofMillis(10));
+        group.get(1).step(disk(ResourcePressure.Level.STALLED));
+        assertThat(group.get(1).leads()).isFalse();
+        group.network.clear();
+        group.get(1).step(disk(ResourcePressure.Level.NORMAL));
+        group.advance(Duration.ofSeconds(10));
+        assertThat(group.members.values()).anyMatch(TestMember::leads);
+    }
+
+    private static ActorInput<TermMessage> disk(ResourcePressure.Level level) {
+        return new ActorInput.PressureChanged<>(
+                new ResourcePressure(ResourcePressure.Resource.DISK, level));
     }
 
     @Test
