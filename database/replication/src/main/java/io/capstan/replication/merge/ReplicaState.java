@@ -240,6 +240,12 @@ public abstract class ReplicaState<M extends Message> {
                 || (diskLevel.takesDeletions() && value.map(Deletions::areRecordedIn).orElse(true));
     }
 
+    /// The same for a value that an earlier ballot has written. A read may have to propose it
+    /// again, which adds no data, and deleting a row begins with reading it.
+    public boolean hasRoomToRepeat(HybridTime written, HybridTime ballot) {
+        return diskLevel.takesDeletions() && ballot.isAfter(written);
+    }
+
     public void pressureChanged(ResourcePressure pressure) {
         if (pressure.resource() != ResourcePressure.Resource.DISK) return;
         diskStalled = pressure.level() == ResourcePressure.Level.STALLED;

@@ -21,6 +21,7 @@ import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorInput;
@@ -257,7 +258,10 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     /// whether it was accepted.
     private boolean write(
             ActorAddress from, Command.Merge merge, Watermark mark, QuorumMessage written) {
-        if (!state.hasRoomFor(merge) || log.isFull() || state.isTooOld(mark)) return false;
+        boolean hasRoom =
+                state.hasRoomFor(merge)
+                        || (written instanceof QuorumMessage.AcceptAck && hasRoomToRepeat(merge));
+        if (!hasRoom || log.isFull() || state.isTooOld(mark)) return false;
         closedTimestamps.watermarkReceived(from.replica(), mark);
         boolean repairs = merge.mutations().isEmpty();
         if (repairs || !merge.mutations().stream().allMatch(log::isHeldOrPending)) {
@@ -267,6 +271,11 @@ final class QuorumReplica implements Replica<QuorumMessage> {
         }
         log.sendWhenDurable(from, written);
         return true;
+    }
+
+    private boolean hasRoomToRepeat(Command.Merge proposal) {
+        RowVersion version = proposal.rows().getFirst().versions().getFirst();
+        return state.hasRoomToRepeat(version.coordinatorTime(), version.stamp());
     }
 
     /// Accepts a proposed version of a register, unless a higher ballot was promised.

@@ -39,6 +39,7 @@ import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.Replica;
+import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.kernel.actor.Timer;
 import io.capstan.kernel.log.Entry;
 import io.capstan.kernel.log.FetchRequest;
@@ -180,6 +181,13 @@ public final class ReplicaHarness implements NoOpOutbox {
 
     public void livenessChanged(long node, Liveness liveness) {
         deliver(new ActorInput.PeerLivenessChanged<>(new NodeId(node), liveness));
+    }
+
+    public void fillDisk() {
+        deliver(
+                new ActorInput.PressureChanged<>(
+                        new ResourcePressure(
+                                ResourcePressure.Resource.DISK, ResourcePressure.Level.FULL)));
     }
 
     public void request(Request request) {

@@ -228,7 +228,9 @@ public final class Proposer {
 
     /// Proposes this version, with a new mutation number and the current ballot.
     private void propose(RegisterOperation operation, ProposedValue draft) {
-        boolean hasRoom = state.hasRoomForValue(draft.value());
+        boolean hasRoom =
+                state.hasRoomForValue(draft.value())
+                        || state.hasRoomToRepeat(draft.coordinatorTime(), operation.ballot);
         if (!hasRoom || !promises.allows(operation.key, operation.ballot)) {
             registers.retry(operation, promises.promised(operation.key));
             return;
