@@ -1,0 +1,6 @@
+package io.capstan.lua.value;
+
+/// Lua's `nil`.
+public enum Nil {
+    NIL
+}
