@@ -3,8 +3,7 @@ package io.capstan.lua.library;
 import io.capstan.lua.value.Budget;
 import io.capstan.lua.value.LuaError;
 
-/// Matches a pattern against a subject by backtracking, and charges for every byte that it looks
-// at.
+/// Matches a pattern against a subject by backtracking, and charges for every byte that it reads.
 ///
 /// It recurses once for each capture and each repeated item of the pattern, never for the bytes of
 /// the subject. Lua 5.1 reference manual 5.4.1.

@@ -27,8 +27,7 @@ public final class NumberText {
         return Double.doubleToLongBits(number) < 0;
     }
 
-    /// The number without its sign, for the conversion `e`, `f` or `g`. `alternate` is the flag
-    // `#`.
+    /// The number without its sign, for the conversion `e`, `f` or `g`. `alternate` is flag `#`.
     public static String magnitude(
             double number, char conversion, int precision, boolean alternate, Budget budget) {
         if (Double.isNaN(number)) return "nan";
