@@ -66,6 +66,11 @@ public final class TestNode {
         return URI.create("http://" + field("etcd"));
     }
 
+    /// `HOST:PORT`.
+    public String redisAddress() {
+        return field("redis");
+    }
+
     private String field(String name) {
         return FaultEndpoint.field(json, name);
     }

@@ -65,7 +65,7 @@ import picocli.CommandLine.Spec;
             "",
             "Node i listens on base port + i; its HTTP admin port is 320 below (7080, ..),",
             "and its port for PostgreSQL clients 32 above (7432, ..).",
-            "DynamoDB, CQL and etcd begin at 8000, 9042 and 2379; with --port they take free ports.",
+            "DynamoDB, CQL, etcd and Redis begin at 8000, 9042, 2379 and 6379; with --port they take free ports.",
             "Exit codes: 0 stopped by a signal, 1 failed, 64 wrong usage."
         })
 public final class DemoCommand implements Callable<Integer> {
@@ -254,7 +254,7 @@ public final class DemoCommand implements Callable<Integer> {
         boolean defaultSqlPort = url.contains("@127.0.0.1:" + LocalPorts.SQL);
         terminal.out().println("sql: " + url);
         for (GatewayKind kind : GatewayKind.values()) {
-            String prefix = kind == GatewayKind.CQL ? "" : scheme();
+            String prefix = kind.isOverHttp() ? scheme() : "";
             terminal.out()
                     .println(
                             kind.word()

@@ -21,6 +21,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PlacementCard;
@@ -89,7 +90,8 @@ public final class TableCommand implements Runnable {
             @Option(names = "--json", description = "Print JSON.") boolean json) {
         SortedMap<String, String> placement = placementFlags.given(server);
         TablePolicy policy =
-                switch (DirectoryOptions.parse(flags.given(), Protocols.REGISTRY)) {
+                switch (DirectoryOptions.parse(
+                        GatewayTables.withDefaults(name, flags.given()), Protocols.REGISTRY)) {
                     case PolicyCheck.Refused refused -> throw server.usage(refused.toString());
                     case PolicyCheck.Accepted accepted -> {
                         accepted.notices().forEach(n -> terminal.err().println("note: " + n));
@@ -109,6 +111,10 @@ public final class TableCommand implements Runnable {
                                 .create(creation, placement, PartitionLayout.KEY_VALUE);
                     else new ClusterPlacements(client).create(creation, placement);
                     TableEntry table = client.table(name).entry();
+                    if (GatewayTables.isOfRedis(name, true) && !policy.keepsPrefixes())
+                        terminal.err()
+                                .println(
+                                        "note: Redis's port cannot use this table; it needs one with --partitioning prefix");
                     if (lacksSpares(client, table))
                         terminal.err()
                                 .println(

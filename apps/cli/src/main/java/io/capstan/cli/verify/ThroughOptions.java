@@ -32,7 +32,7 @@ final class ThroughOptions {
             names = "--through",
             paramLabel = "PROTOCOL",
             description =
-                    "sql, cql, dynamodb or etcd: check the table's card for this protocol, with what it promises to keep answering (default: use the Java client).")
+                    "sql, cql, dynamodb, etcd or redis: check the table's card for this protocol, with what it promises to keep answering (default: use the Java client).")
     private @Nullable Frontend frontend;
 
     @Option(
@@ -99,7 +99,7 @@ final class ThroughOptions {
                     switch (through) {
                         case SQL, DYNAMODB -> true;
                         case CQL -> option.equals("replicas");
-                        case ETCD -> false;
+                        case ETCD, REDIS -> false;
                     };
             require(
                     isKnown,

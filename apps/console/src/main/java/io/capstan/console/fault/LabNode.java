@@ -17,6 +17,7 @@ public record LabNode(
         String cql,
         String dynamodb,
         String etcd,
+        String redis,
         NodeFaults.Report faults,
         boolean settled) {
     static LabNode of(RestartableNode node, NodeFaults.Report faults, boolean settled) {
@@ -29,6 +30,7 @@ public record LabNode(
                 gateway(node, GatewayKind.CQL),
                 gateway(node, GatewayKind.DYNAMODB),
                 gateway(node, GatewayKind.ETCD),
+                gateway(node, GatewayKind.REDIS),
                 faults,
                 settled);
     }

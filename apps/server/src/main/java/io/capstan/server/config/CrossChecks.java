@@ -71,7 +71,8 @@ final class CrossChecks {
                             given -> checkConfiguredExposure(given, SqlSchema.LISTEN)),
                     gatewayCheck(GatewaySchema.listen(GatewayKind.DYNAMODB)),
                     gatewayCheck(GatewaySchema.listen(GatewayKind.CQL)),
-                    gatewayCheck(GatewaySchema.listen(GatewayKind.ETCD)));
+                    gatewayCheck(GatewaySchema.listen(GatewayKind.ETCD)),
+                    gatewayCheck(GatewaySchema.listen(GatewayKind.REDIS)));
 
     private CrossChecks() {}
 

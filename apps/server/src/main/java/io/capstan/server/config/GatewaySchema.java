@@ -7,12 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Settings of the ports for the clients of DynamoDB, Cassandra and etcd.
+/// Settings of the ports for the clients of DynamoDB, Cassandra, etcd and Redis.
 final class GatewaySchema {
     private static final Setting<String> DYNAMODB =
             listenSetting(GatewayKind.DYNAMODB, "DynamoDB's");
     private static final Setting<String> CQL = listenSetting(GatewayKind.CQL, "Cassandra's");
     private static final Setting<String> ETCD = listenSetting(GatewayKind.ETCD, "etcd's");
+    private static final Setting<String> REDIS = listenSetting(GatewayKind.REDIS, "Redis's");
 
     static final Setting<Long> MAX_CONNECTIONS =
             Setting.of(
@@ -22,7 +23,7 @@ final class GatewaySchema {
                     new DefaultValue.Derived<>(
                             "like the default of sql.max_connections",
                             _ -> Optional.of((long) PostgresSettings.defaultMaxConnections())),
-                    "The most connections to each of the ports for DynamoDB, CQL and etcd. One more is refused.");
+                    "The most connections to each of the ports for DynamoDB, CQL, etcd and Redis. One more is refused.");
 
     static final Setting<Duration> WRITE_TIMEOUT =
             Setting.of(
@@ -57,6 +58,7 @@ final class GatewaySchema {
                     DYNAMODB,
                     CQL,
                     ETCD,
+                    REDIS,
                     MAX_CONNECTIONS,
                     WRITE_TIMEOUT,
                     ETCD_RETENTION,
@@ -79,6 +81,7 @@ final class GatewaySchema {
             case DYNAMODB -> DYNAMODB;
             case CQL -> CQL;
             case ETCD -> ETCD;
+            case REDIS -> REDIS;
         };
     }
 }

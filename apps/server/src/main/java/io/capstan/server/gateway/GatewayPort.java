@@ -92,9 +92,9 @@ final class GatewayPort implements ClientProtocol {
     @Override
     public GatewaySession open(SocketConnection socket, OpenConnections connections) {
         socket.batchWrites();
-        socket.acceptTls(kind == GatewayKind.CQL ? List.of() : List.of("h2", "http/1.1"));
+        socket.acceptTls(kind.isOverHttp() ? List.of("h2", "http/1.1") : List.of());
         Visit visit = new Visit(socket, connections);
-        if (kind != GatewayKind.CQL)
+        if (kind.isOverHttp())
             return new HttpSession(
                     new HttpContext(
                             socket,
@@ -189,7 +189,9 @@ final class GatewayPort implements ClientProtocol {
             }
             socket.setDeadline(ClientConnection.NO_DEADLINE);
             Refusal refusal = refusal();
-            if (refusal != null) Refusals.answerCql(socket, refusal.words());
+            if (refusal != null && kind == GatewayKind.REDIS)
+                Refusals.answerRedis(socket, refusal.words());
+            else if (refusal != null) Refusals.answerCql(socket, refusal.words());
             else if (gateway instanceof Gateway.OverTcp served)
                 session = served.open(socket, client);
         }

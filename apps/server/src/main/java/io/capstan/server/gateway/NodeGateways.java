@@ -1,7 +1,6 @@
 package io.capstan.server.gateway;
 
 import io.capstan.client.net.LocalNode;
-import io.capstan.core.format.Feature;
 import io.capstan.cql.CqlGateway;
 import io.capstan.dynamo.DynamoGateway;
 import io.capstan.etcd.EtcdGateway;
@@ -22,6 +21,7 @@ import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.node.GatewayHost;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The gateways of one node, each on a port of the listener. A port refuses its clients until the
-/// cluster's version has gateways; it needs no restart then.
+/// cluster's version has its gateway; it needs no restart then.
 public final class NodeGateways implements NodeService {
     /// A new cluster raises its version soon after it has formed. Its nodes wait so long for that.
     private static final Duration START_PATIENCE = Duration.ofSeconds(10);
@@ -73,7 +73,7 @@ public final class NodeGateways implements NodeService {
                                     security,
                                     settings.writeTimeout(),
                                     shared.backpressure(),
-                                    shared::refusal);
+                                    () -> shared.refusal(kind));
                     Listener listener =
                             Listener.open(
                                     settings.listener(at).within(host.memory()),
@@ -89,21 +89,31 @@ public final class NodeGateways implements NodeService {
                 });
         SortedMap<GatewayKind, String> advertised = new TreeMap<>();
         addresses().forEach((kind, at) -> advertised.put(kind, advertised(kind, at)));
-        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        SortedMap<GatewayKind, CompletableFuture<Boolean>> started = new TreeMap<>();
+        ports.keySet().forEach(kind -> started.put(kind, new CompletableFuture<>()));
         loop.execute(() -> {
-            shared.start(
-                    advertised,
-                    () -> {
-                        ports.forEach(this::startGateway);
-                        started.complete(true);
-                    });
+            shared.start(advertised, () -> started.forEach(this::startWhenAllowed));
             Catalog catalog = host.knowledge().catalog();
-            if (catalog.version() > 0 && catalog.wantedVersion() < Feature.GATEWAYS.since())
-                started.complete(false);
+            started.forEach((kind, its) -> {
+                if (catalog.version() > 0 && catalog.wantedVersion() < kind.feature().since())
+                    its.complete(false);
+            });
         });
-        if (!ports.isEmpty())
-            started.completeOnTimeout(false, START_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+        started.values()
+                .forEach(its ->
+                        its.completeOnTimeout(
+                                false, START_PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+        started.values().forEach(CompletableFuture::join);
+    }
+
+    private void startWhenAllowed(GatewayKind kind, CompletableFuture<Boolean> started) {
+        shared.whenAllowed(
+                kind,
+                () -> {
+                    if (kind != GatewayKind.REDIS)
+                        startGateway(kind, Objects.requireNonNull(ports.get(kind)));
+                    started.complete(true);
+                });
     }
 
     /// CQL can tell its drivers only IP addresses.
@@ -126,6 +136,9 @@ public final class NodeGateways implements NodeService {
                     case DYNAMODB -> new DynamoGateway(node);
                     case CQL -> new CqlGateway(node);
                     case ETCD -> new EtcdGateway(node, ResidentMemory::bytes, settings.etcd());
+                    case REDIS ->
+                            throw new IllegalStateException(
+                                    "this program has no gateway for Redis");
                 });
     }
 

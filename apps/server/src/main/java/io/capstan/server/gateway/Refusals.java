@@ -39,6 +39,13 @@ final class Refusals {
                 JsonText.print(body));
     }
 
+    /// Answers the first command of a Redis client, and closes.
+    static void answerRedis(ClientConnection connection, String why) {
+        var _ = connection.read();
+        connection.write(Bytes.utf8("-ERR " + why + "\r\n"));
+        connection.close();
+    }
+
     /// Answers the first frame of a CQL client, and closes.
     static void answerCql(ClientConnection connection, String why) {
         Bytes first = connection.read();

@@ -52,6 +52,7 @@ public final class LocalPorts {
                     case DYNAMODB -> 8000;
                     case CQL -> 9042;
                     case ETCD -> 2379;
+                    case REDIS -> 6379;
                 };
     }
 

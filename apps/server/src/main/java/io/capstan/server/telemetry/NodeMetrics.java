@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeMetrics implements AutoCloseable {
     private static final double MILLIS_A_SECOND = 1_000;
     private static final List<String> PORTS =
-            List.of("admin", "native", "sql", "dynamodb", "cql", "etcd");
+            List.of("admin", "native", "sql", "dynamodb", "cql", "etcd", "redis");
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

@@ -176,6 +176,12 @@ public record TablePolicy(
         return has(Trait.IN_MEMORY) ? "durability=memory" : "replication=" + replication();
     }
 
+    /// Whether its protocol can run shard programs.
+    @Internal
+    public boolean runsPrograms() {
+        return has(Trait.TRANSACTIONS) || has(Trait.IN_MEMORY);
+    }
+
     /// Whether writes may have conditions.
     @Internal
     public boolean supportsConditions() {

@@ -204,7 +204,11 @@ public enum Feature {
 
     /// Removals of nodes that start moves and can be paused, and the jobs of front ends. An older
     /// node would fail those moves, and ignore a pause.
-    MORE_JOBS(14);
+    MORE_JOBS(14),
+
+    /// The shard programs of Redis's gateway, and programs on memory tables. An older node could
+    /// not apply their entries.
+    REDIS(14);
 
     private final int since;
 

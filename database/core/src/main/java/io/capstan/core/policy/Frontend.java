@@ -14,20 +14,22 @@ public enum Frontend {
     SQL,
     CQL,
     DYNAMODB,
-    ETCD;
+    ETCD,
+    REDIS;
 
     /// The front end that keeps its users' rows in this table; empty for a key-value table.
     public static Optional<Frontend> of(String table, TablePolicy policy) {
         return Arrays.stream(values())
-                .filter(each -> table.startsWith(each.word() + ".") && each.canHave(policy))
+                .filter(each -> table.startsWith(each.word() + ".") && each.canHave(table, policy))
                 .findFirst();
     }
 
-    private boolean canHave(TablePolicy policy) {
+    private boolean canHave(String table, TablePolicy policy) {
         return switch (this) {
             case SQL -> true;
             case CQL -> policy.keepsPrefixes() && policy.has(Trait.REQUEST_QUORUMS);
             case DYNAMODB, ETCD -> policy.keepsPrefixes();
+            case REDIS -> GatewayTables.isOfRedis(table, policy.keepsPrefixes());
         };
     }
 
@@ -42,6 +44,7 @@ public enum Frontend {
             case CQL -> GatewayCards.cql(table);
             case DYNAMODB -> GatewayCards.dynamoDb(table);
             case ETCD -> GatewayCards.etcd(table);
+            case REDIS -> GatewayCards.redis(table);
         };
     }
 }

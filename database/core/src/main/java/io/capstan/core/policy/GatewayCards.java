@@ -9,7 +9,8 @@ import io.capstan.core.version.ConflictRule;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Derives the cards of the tables of CQL, DynamoDB and etcd, in the words of these protocols.
+/// Derives the cards of the tables of CQL, DynamoDB, etcd and Redis, in the words of these
+/// protocols.
 final class GatewayCards {
     private GatewayCards() {}
 
@@ -139,6 +140,33 @@ final class GatewayCards {
                 promises,
                 wording,
                 "a watch has every change once, in the order of revisions");
+    }
+
+    static FrontendCard redis(Guarantees table) {
+        AccessMode usual = AccessMode.of(AccessMode.DEFAULT, table, Consistency.LINEARIZABLE);
+        AccessMode stale = AccessMode.of("READONLY", table, Consistency.EVENTUAL);
+        Requirement majority = Requirement.ofWrites(table);
+        List<Availability> promises = new ArrayList<>(Availability.ofReads(table, usual, "reads"));
+        promises.add(new Availability(Kind.WRITE, usual, "writes", majority));
+        promises.add(new Availability(Kind.SEVERAL_ROWS, usual, "MULTI and scripts", majority));
+        boolean isOffered = table.checkLevel("", stale.level()) instanceof LevelCheck.Allowed;
+        if (isOffered) promises.addAll(Availability.ofReads(table, stale, "READONLY reads"));
+        CardText wording =
+                table.rules()
+                        .card(table)
+                        .withReads(
+                                usual.describe()
+                                        + "; after READONLY: "
+                                        + (isOffered ? stale.describe() : "refused"))
+                        .withPartition("")
+                        .withTransaction(
+                                "a command, a MULTI and a script are one linearizable step each");
+        if (table.policy().has(Trait.IN_MEMORY))
+            wording =
+                    wording.with(
+                            "keys",
+                            "a key MAY BE LOST at any time, with all its elements; never a part of it");
+        return new FrontendCard(table, promises, wording, "none through Redis");
     }
 
     private static List<Availability> writes(Guarantees table, AccessMode mode) {

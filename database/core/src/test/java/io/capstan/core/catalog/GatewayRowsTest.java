@@ -8,7 +8,9 @@ import io.capstan.core.access.Privilege;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.policy.GatewayTables;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,37 @@ class GatewayRowsTest {
     void anOlderTableWithSuchANameIsNoGateways() {
         Grant write = Grant.on(Privilege.WRITE, "etcd-backup");
         assertThat(GatewayTables.outsideGateway(write, TablePolicy.DEFAULT)).isEqualTo(write);
+    }
+
+    @Test
+    void redisTakesOnlyTheNamesOfItsDatabases() {
+        assertThat(GatewayTables.gatewayOf("redis.0", true)).contains("redis");
+        assertThat(GatewayTables.gatewayOf("redis.15", true)).contains("redis");
+        assertThat(GatewayTables.gatewayOf("redis.0", false)).isEmpty();
+        for (String other : List.of("redis.16", "redis.01", "redis.foo", "redis-x", "redis."))
+            assertThat(GatewayTables.gatewayOf(other, true)).as(other).isEmpty();
+    }
+
+    @Test
+    void aDatabaseOfRedisIsOneShardThatRunsPrograms() {
+        assertThat(whyUnusable("durability=memory max_bytes=1MiB")).isEmpty();
+        assertThat(whyUnusable("shards=2").orElseThrow()).endsWith("use shards=1");
+        assertThat(whyUnusable("replication=quorum conflict=lww").orElseThrow())
+                .contains("runs none");
+    }
+
+    private static Optional<String> whyUnusable(String given) {
+        var options = GatewayTables.withDefaults("redis.1", Map.of("partitioning", "prefix"));
+        for (String option : given.split(" ", -1))
+            options.put(option.split("=", 2)[0], option.split("=", 2)[1]);
+        return GatewayTables.whyUnusable(
+                "redis.1", io.capstan.core.policy.PolicyOptions.parse(options).orElseThrow());
+    }
+
+    @Test
+    void theKeysOfRedisCanBeGranted() {
+        for (String tables : List.of("redis.0", "redis.*"))
+            assertThat(new Grant(Privilege.WRITE, tables, Bytes.utf8("a:")).problem()).isEmpty();
     }
 
     private static Grant outsideGateway(Grant needed) {

@@ -2,6 +2,7 @@ package io.capstan.kernel.program;
 
 import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.ProgramCall;
@@ -12,7 +13,8 @@ import java.util.TreeMap;
 /// The programs that a node knows, by kind. All nodes of a cluster know the same ones.
 ///
 /// Kinds are stored in logs and never reused: 1 to 15 are built in, 16 to 31 belong to DynamoDB's
-/// gateway, 32 to 47 to etcd's, 48 to 63 to CQL's, and those from 1,000 to tests.
+/// gateway, 32 to 47 to etcd's, 48 to 63 to CQL's, 64 to 79 to Redis's, and those from 1,000 to
+/// tests.
 @Internal
 public final class ShardPrograms {
     public static final ShardPrograms BUILT_IN =
@@ -20,12 +22,22 @@ public final class ShardPrograms {
                     .with(RangePrograms.DELETE, RangePrograms.DELETION)
                     .with(RangePrograms.COUNT, RangePrograms.COUNTING);
 
+    private static final int FIRST_OF_REDIS = 64;
+    private static final int LAST_OF_REDIS = 79;
+
     private final SortedMap<Integer, ShardProgram> byKind;
     private final WorkLimits limits;
 
     private ShardPrograms(SortedMap<Integer, ShardProgram> byKind, WorkLimits limits) {
         this.byKind = byKind;
         this.limits = limits;
+    }
+
+    /// What the cluster's version must allow, so that all nodes have the program of this kind.
+    public static Feature featureOf(int kind) {
+        return kind >= FIRST_OF_REDIS && kind <= LAST_OF_REDIS
+                ? Feature.REDIS
+                : Feature.SHARD_PROGRAMS;
     }
 
     public ShardPrograms limitedTo(WorkLimits other) {

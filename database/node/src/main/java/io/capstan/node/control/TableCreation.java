@@ -16,6 +16,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
@@ -71,10 +72,16 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
                             ErrorCode.IMPOSSIBLE_POLICY,
                             reason + "; the nearest possible is " + nearest);
             case PolicyCheck.Accepted(TablePolicy policy, List<String> _) ->
-                    nodeCountRefusal(policy, nodes)
+                    gatewayRefusal(create.name(), policy)
+                            .or(() -> nodeCountRefusal(policy, nodes))
                             .or(() -> prefixRefusal(catalog, policy))
                             .or(() -> versionRefusal(catalog, policy));
         };
+    }
+
+    private static Optional<Outcome.Refused> gatewayRefusal(String name, TablePolicy policy) {
+        return GatewayTables.whyUnusable(name, policy)
+                .flatMap(why -> refused(ErrorCode.IMPOSSIBLE_POLICY, why));
     }
 
     static Optional<Outcome.Refused> prefixRefusal(Catalog catalog, TablePolicy policy) {

@@ -4,6 +4,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
@@ -18,8 +19,11 @@ import java.util.Optional;
 public final class ProgramValidator {
     private ProgramValidator() {}
 
-    static Optional<Outcome.Refused> versionRefusal(Catalog catalog) {
-        return catalog.versionRefusal(Feature.SHARD_PROGRAMS, "a shard program");
+    static Optional<Outcome.Refused> versionRefusal(
+            ProgramCall call, TableId table, Catalog catalog) {
+        if (catalog.table(table).filter(its -> its.policy().has(Trait.IN_MEMORY)).isPresent())
+            return catalog.versionRefusal(Feature.REDIS, "a shard program on a memory table");
+        return catalog.versionRefusal(ShardPrograms.featureOf(call.kind()), "this shard program");
     }
 
     public static Optional<Outcome.Refused> refusal(

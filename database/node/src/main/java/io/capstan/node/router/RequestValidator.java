@@ -79,8 +79,10 @@ public final class RequestValidator {
                     catalog.versionRefusal(Feature.ROW_EXPIRY, "a row's own expiry");
             if (tooEarly.isPresent()) return tooEarly;
         }
-        if (ProgramCall.of(request.operation()) != null) {
-            Optional<Outcome.Refused> tooEarly = ProgramValidator.versionRefusal(catalog);
+        ProgramCall call = ProgramCall.of(request.operation());
+        if (call != null) {
+            Optional<Outcome.Refused> tooEarly =
+                    ProgramValidator.versionRefusal(call, request.table(), catalog);
             if (tooEarly.isPresent()) return tooEarly;
         }
         if (request.operation() instanceof Query.Slice) {

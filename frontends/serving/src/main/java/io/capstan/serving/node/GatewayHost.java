@@ -74,11 +74,19 @@ public final class GatewayHost {
     }
 
     /// Why no gateway can serve yet; empty if they can.
-    public Optional<String> refusal() {
+    private Optional<String> refusal() {
+        return refusal(Feature.GATEWAYS);
+    }
+
+    /// Why this gateway cannot serve yet; empty if it can.
+    public Optional<String> refusal(GatewayKind kind) {
+        return refusal(kind.feature());
+    }
+
+    private Optional<String> refusal(Feature needed) {
         if (host.waitsFor().isPresent() || catalog.node(host.id()).isEmpty())
             return Optional.of("the node has not read the catalog yet; retry, or use another node");
-        return catalog.versionRefusal(Feature.GATEWAYS, "this gateway")
-                .map(Outcome.Refused::message);
+        return catalog.versionRefusal(needed, "this gateway").map(Outcome.Refused::message);
     }
 
     /// Runs `then` once there is no [#refusal], and tells the other nodes these addresses.
@@ -94,6 +102,14 @@ public final class GatewayHost {
         addresses.putAll(served);
         publish();
         then.run();
+    }
+
+    /// Runs `then` once the cluster's version has this gateway, which may be later than [#start].
+    public void whenAllowed(GatewayKind kind, Runnable then) {
+        if (refusal(kind).isEmpty()) then.run();
+        else {
+            var _ = loop.schedule(READY_POLL, () -> whenAllowed(kind, then));
+        }
     }
 
     private void publish() {

@@ -49,7 +49,7 @@ record TableCreation(PortCluster cluster, String name, Map<String, String> optio
     }
 
     private Promise<TableEntry> create() {
-        SortedMap<String, String> policy = new TreeMap<>(options);
+        SortedMap<String, String> policy = GatewayTables.withDefaults(name, options);
         SortedMap<String, String> placement = new TreeMap<>(options);
         placement
                 .keySet()
@@ -91,9 +91,21 @@ record TableCreation(PortCluster cluster, String name, Map<String, String> optio
                             ErrorCode.IMPOSSIBLE_POLICY,
                             "the gateway needs the name "
                                     + name
-                                    + ", which a key-value table has; restore a backup of that table under another name, and drop it"));
+                                    + ", which a key-value table has; "
+                                    + remedy()));
         long untilNanos = cluster.monotonicNanos() + Cluster.DEADLINE.toNanos();
         return Promise.repeat(() -> poll(table.id(), untilNanos));
+    }
+
+    /// Only Redis's tables are also created by users.
+    private String remedy() {
+        return GatewayTables.isOfRedis(name, true)
+                ? "save its rows if you need them, run 'capstan table drop "
+                        + name
+                        + "', and to choose options 'capstan table create "
+                        + name
+                        + " --partitioning prefix'"
+                : "restore a backup of that table under another name, and drop it";
     }
 
     private Promise<Optional<TableEntry>> poll(TableId id, long untilNanos) {

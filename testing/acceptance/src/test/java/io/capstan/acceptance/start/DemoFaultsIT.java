@@ -100,6 +100,7 @@ class DemoFaultsIT {
                     case CQL -> node.cqlAddress();
                     case DYNAMODB -> node.dynamoDbEndpoint().getAuthority();
                     case ETCD -> node.etcdEndpoint().getAuthority();
+                    case REDIS -> node.redisAddress();
                 };
         String mode = frontend == Frontend.CQL ? "QUORUM" : AccessMode.DEFAULT;
         try (WireSession session =

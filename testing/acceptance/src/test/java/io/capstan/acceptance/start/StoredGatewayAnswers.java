@@ -52,6 +52,7 @@ final class StoredGatewayAnswers {
         String origin = "http://" + Addresses.print(port);
         return switch (kind) {
             case CQL -> query(port, request);
+            case REDIS -> throw new AssertionError("no release has recorded answers of Redis");
             case ETCD ->
                     post(
                             HttpRequest.newBuilder(URI.create(origin + "/v3/kv/" + operation)),
