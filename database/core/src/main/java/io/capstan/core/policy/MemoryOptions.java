@@ -99,8 +99,11 @@ public record MemoryOptions(long share, Eviction eviction) {
         return share / 16 * 2;
     }
 
-    /// The most that a command adds to the state. A zero byte in a key is stored twice.
+    /// The most that a command adds to the state. A zero byte in a key is stored twice. What a
+    /// program writes is not known before it runs, so its call counts as one row.
     public static long weight(Command command) {
+        if (command instanceof Command.Program program)
+            return (long) ROW_OVERHEAD + program.call().bytes();
         long bytes = 0;
         for (Mutation write : command.writes()) {
             bytes += ROW_OVERHEAD + 2L * write.key().length();

@@ -2,6 +2,7 @@ package io.capstan.kernel.program;
 
 import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.FreeingPuts;
@@ -18,7 +19,7 @@ import java.util.TreeMap;
 @Internal
 public final class ShardPrograms {
     public static final ShardPrograms BUILT_IN =
-            new ShardPrograms(new TreeMap<>(), WorkLimits.FULL)
+            new ShardPrograms(new TreeMap<>(), new TreeMap<>(), WorkLimits.FULL)
                     .with(RangePrograms.DELETE, RangePrograms.DELETION)
                     .with(RangePrograms.COUNT, RangePrograms.COUNTING);
 
@@ -26,9 +27,14 @@ public final class ShardPrograms {
     private static final int LAST_OF_REDIS = 79;
 
     private final SortedMap<Integer, ShardProgram> byKind;
+    private final SortedMap<String, RowEviction> evictions;
     private final WorkLimits limits;
 
-    private ShardPrograms(SortedMap<Integer, ShardProgram> byKind, WorkLimits limits) {
+    private ShardPrograms(
+            SortedMap<Integer, ShardProgram> byKind,
+            SortedMap<String, RowEviction> evictions,
+            WorkLimits limits) {
+        this.evictions = evictions;
         this.byKind = byKind;
         this.limits = limits;
     }
@@ -41,7 +47,7 @@ public final class ShardPrograms {
     }
 
     public ShardPrograms limitedTo(WorkLimits other) {
-        return new ShardPrograms(byKind, other);
+        return new ShardPrograms(byKind, evictions, other);
     }
 
     public WorkLimits limits() {
@@ -52,7 +58,19 @@ public final class ShardPrograms {
         Invariant.check(find(kind).isEmpty(), "two programs have the kind %s", kind);
         SortedMap<Integer, ShardProgram> all = new TreeMap<>(byKind);
         all.put(kind, program);
-        return new ShardPrograms(all, limits);
+        return new ShardPrograms(all, evictions, limits);
+    }
+
+    /// With the eviction of this [gateway's][TableEntry#gateway] memory tables.
+    public ShardPrograms withEviction(String gateway, RowEviction eviction) {
+        SortedMap<String, RowEviction> all = new TreeMap<>(evictions);
+        all.put(gateway, eviction);
+        return new ShardPrograms(byKind, all, limits);
+    }
+
+    /// Empty if each row of the table may be evicted alone.
+    public Optional<RowEviction> evictionOf(TableEntry table) {
+        return table.gateway().map(evictions::get);
     }
 
     public Optional<ShardProgram> find(int kind) {

@@ -3,6 +3,7 @@ package io.capstan.node.dispatch;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Expiry;
@@ -62,7 +63,7 @@ final class Deadlines {
     }
 
     void opened(ReplicaSlot<?> slot) {
-        if (!slot.policy().keepsPrefixes() || !slot.policy().has(Trait.TRANSACTIONS)) return;
+        if (!slot.policy().keepsPrefixes() || !slot.policy().runsPrograms()) return;
         shards.add(new OfShard(slot));
     }
 
@@ -104,7 +105,7 @@ final class Deadlines {
 
         void tick(HybridTime now) {
             ShardStore store = slot.store;
-            if (!slot.actor.actor.status().isLeader()) {
+            if (!slot.actor.actor.status().isLeader() || isTooEarly()) {
                 store.rows().reportDeadlinesTo(null);
                 index = null;
                 term = -1;
@@ -124,6 +125,11 @@ final class Deadlines {
                         .deadline(due.get())
                         .ifPresent(its -> fire(known, due.get(), its, now.millis()));
             }
+        }
+
+        private boolean isTooEarly() {
+            return slot.policy().has(Trait.IN_MEMORY)
+                    && catalog.clusterVersion() < Feature.REDIS.since();
         }
 
         /// A split, a merge, a snapshot and a staged commit each end the reports to an index.

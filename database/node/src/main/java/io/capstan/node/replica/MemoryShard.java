@@ -1,6 +1,7 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.format.Feature;
 import io.capstan.core.policy.MemoryOptions;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
@@ -12,6 +13,7 @@ import io.capstan.kernel.log.FetchRequest;
 import io.capstan.kernel.log.FetchResult;
 import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.program.RowEviction;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.storage.shard.HeapStore;
 import io.capstan.storage.shard.InstallResult;
@@ -43,19 +45,27 @@ final class MemoryShard {
     private SnapshotChunkReader outgoing;
     private @Nullable Incoming incoming;
 
-    MemoryShard(ReplicaSlot<?> slot, HeapStore store, int chunkBytes) {
+    MemoryShard(
+            ReplicaSlot<?> slot, HeapStore store, int chunkBytes, Optional<RowEviction> eviction) {
         this.slot = slot;
         this.store = store;
         snapshotOptions = new SnapshotOptions(chunkBytes, OPEN_SNAPSHOTS, SNAPSHOT_IDLE);
         outgoing = new SnapshotChunkReader(store, snapshotOptions);
-        evictor = new Evictor(slot);
+        evictor = new Evictor(slot, eviction);
         limits = MemoryOptions.of(slot.policy);
         policyChanged();
     }
 
     void policyChanged() {
         limits = MemoryOptions.of(slot.policy);
-        store.countReadsAsUses(limits.eviction() == MemoryOptions.Eviction.LRU);
+        countUses();
+    }
+
+    /// Otherwise the reads of one object that fills the table would keep it there for ever.
+    private void countUses() {
+        store.countReadsAsUses(
+                limits.eviction() == MemoryOptions.Eviction.LRU
+                        && !(isFull() && evictor.isStuck(store)));
     }
 
     MemoryOptions limits() {
@@ -88,7 +98,11 @@ final class MemoryShard {
                             + " bytes in one write, a sixteenth of its part of max_bytes, and this one needs "
                             + weight
                             + "; write less at once, or raise max_bytes");
-        return command.onlyDeletes() ? null : refusalIfFull();
+        boolean freesSpace =
+                command instanceof Command.Program
+                        ? slot.programs.freesSpace(command)
+                        : command.onlyDeletes();
+        return freesSpace ? null : refusalIfFull();
     }
 
     private Outcome.@Nullable Refused refusalIfFull() {
@@ -114,6 +128,7 @@ final class MemoryShard {
         store.write(batch);
         slot.store.written();
         trim(version);
+        countUses();
     }
 
     void trim(ClusterVersion version) {
@@ -130,10 +145,11 @@ final class MemoryShard {
     }
 
     /// At the leader of a full shard; expired rows go first. Returns how many rows it evicts.
-    int makeRoom(CurrentTime now) {
+    int makeRoom(CurrentTime now, ClusterVersion version) {
         if (!isFull() || !slot.runs() || !slot.leads()) return 0;
         if (!store.nextExpiry().isAfter(now.hybrid()))
             slot.delayedAnswers().advanceLogTo(store.nextExpiry());
+        if (evictor.runsProgram() && !version.allows(Feature.REDIS)) return 0;
         return limits.eviction() == MemoryOptions.Eviction.NONE
                 ? 0
                 : evictor.evict(store, limits, now);

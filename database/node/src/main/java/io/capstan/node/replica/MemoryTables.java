@@ -1,5 +1,6 @@
 package io.capstan.node.replica;
 
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.ClusterVersion;
@@ -64,8 +65,8 @@ public final class MemoryTables {
                 + " of storage.memory_tables; raise that, or lower max_bytes";
     }
 
-    void add(ReplicaSlot<?> slot, HeapStore store) {
-        slot.memory = new MemoryShard(slot, store, chunkBytes);
+    void add(ReplicaSlot<?> slot, HeapStore store, TableEntry table) {
+        slot.memory = new MemoryShard(slot, store, chunkBytes, slot.programs.evictionOf(table));
         slots.add(slot);
     }
 
@@ -117,7 +118,7 @@ public final class MemoryTables {
         due.clear();
         for (MemoryShard shard : shards) {
             shard.installQueued(ends);
-            evictedRows += shard.makeRoom(now);
+            evictedRows += shard.makeRoom(now, version);
             if (shard.closeIdleSnapshots(nowNanos) || shard.isFull()) checkLater();
         }
     }

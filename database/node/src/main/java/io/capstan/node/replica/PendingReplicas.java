@@ -236,7 +236,7 @@ final class PendingReplicas {
         ReplicaSlot<?> slot =
                 replicaFactory.openInMemory(
                         protocol, policy, catalog.policyChange(tableOf(created)), created, memory);
-        storeWriter.memory.add(slot, memory);
+        storeWriter.memory.add(slot, memory, catalog.table(tableOf(created)).orElseThrow());
         return Optional.of(slot);
     }
 

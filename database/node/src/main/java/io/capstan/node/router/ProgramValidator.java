@@ -33,7 +33,7 @@ public final class ProgramValidator {
                     "there is no shard program "
                             + call.kind()
                             + "; check the versions of client and nodes");
-        if (!policy.has(Trait.TRANSACTIONS) || shard.shard().equals(ShardId.SYSTEM))
+        if (!policy.runsPrograms() || shard.shard().equals(ShardId.SYSTEM))
             return refused(
                     "shard "
                             + shard.shard()

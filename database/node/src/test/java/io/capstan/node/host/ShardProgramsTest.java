@@ -159,6 +159,21 @@ final class ShardProgramsTest {
     }
 
     @Test
+    void theProgramsOfRedisWaitForTheirClusterVersion() {
+        TestCluster old = new TestCluster(3);
+        old.awaitCatalog();
+        TestClient early = old.client();
+        TableId hashed = early.createTable(old.node("n1"), "h", TestCluster.policy(1));
+        Request program =
+                early.request(
+                        hashed,
+                        Consistency.LINEARIZABLE,
+                        tag -> new Command.Program(tag, call(64, KEY)));
+        assertThat(((Outcome.Refused) early.ask(old.node("n1"), program)).message())
+                .contains("version 14");
+    }
+
+    @Test
     void aQueryWaitsUntilItsOutputIsNotEmpty() {
         Request waiting = cluster.request(table, new Query.Program(call(GET, KEY), 5_000));
         client.send(cluster.node(), waiting);

@@ -30,12 +30,13 @@ final class MemoryLogLimits {
     }
 
     /// Whether the leader may append the command now. The host has refused those that never fit.
-    /// Its own evictions have no start time, and must always pass.
+    /// Its own evictions and deadlines have no start time, and must always pass.
     boolean admits(Leader leader, Command command) {
         if (pendingTerm != state.term()) beginTerm(leader);
         while (!pending.isEmpty() && pending.element().index() <= state.applied)
             pendingBytes -= pending.remove().weight();
-        if (command.tag().startTime().equals(HybridTime.ZERO) && command.onlyDeletes()) return true;
+        if (command.tag().startTime().equals(HybridTime.ZERO)
+                && (command.onlyDeletes() || command instanceof Command.Program)) return true;
         return pending.isEmpty()
                 || pendingBytes + MemoryOptions.weight(command) <= state.limits.pendingBytes();
     }

@@ -107,6 +107,15 @@ public final class HeapStore implements KvStore, KvStore.View {
         return rows.totalBytes();
     }
 
+    public int liveRows() {
+        return rows.liveRows();
+    }
+
+    /// How many rows have been deleted or have expired in this store so far.
+    public long endedRows() {
+        return rows.endedRows();
+    }
+
     /// [HybridTime#MAX] if no row expires.
     public HybridTime nextExpiry() {
         return rows.nextExpiry();
@@ -165,6 +174,18 @@ public final class HeapStore implements KvStore, KvStore.View {
                         ? Collections.emptyIterator()
                         : records.tailMap(from).entrySet().iterator();
         return new MemoryCursor(plain, newestVersions(from, until), true, from, until);
+    }
+
+    /// Reverses one row at a time, so that a scan which stops early does not pay for its range.
+    @Override
+    public Cursor scanBackward(Bytes from, Bytes until) {
+        if (!from.startsWith(versions) || until.isEmpty())
+            return View.super.scanBackward(from, until);
+        return new BackwardCursor(
+                rows.all.headMap(until, false).descendingKeySet().iterator(),
+                from,
+                until,
+                View.super::scanBackward);
     }
 
     private Iterator<MemoryRows.Version> newestVersions(Bytes from, Bytes until) {

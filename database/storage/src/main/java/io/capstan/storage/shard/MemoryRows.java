@@ -81,6 +81,11 @@ final class MemoryRows {
 
     private long liveBytes;
     private long totalBytes;
+    private long endedRows;
+
+    long endedRows() {
+        return endedRows;
+    }
 
     long liveBytes() {
         return liveBytes;
@@ -138,7 +143,7 @@ final class MemoryRows {
     }
 
     private void end(Version last, long time) {
-        live.remove(last.row.key);
+        if (live.remove(last.row.key) != null) endedRows++;
         last.endedAt = time;
         replacing.add(last);
     }

@@ -42,6 +42,9 @@ public final class ProgramStateMachine {
     private static final String RECORDED_FAILURE =
             "the shard program had no effect: an earlier attempt has failed; send a new request";
 
+    /// A snapshot of a memory table passes about so many rows in the time of a program's step.
+    private static final int SNAPSHOT_ROWS_PER_STEP = 8;
+
     /// Ends a run that has met a prepared transaction.
     private static final class Blocked extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -191,7 +194,7 @@ public final class ProgramStateMachine {
 
     /// Runs a query at once; empty if it needs more than the host's loop can spare.
     public Optional<ProgramRun> runShort(ProgramCall call, ShardPrograms known, HybridTime now) {
-        ProgramBudget budget = known.limits().scaled(ProgramBudget.SHORT_QUERY);
+        ProgramBudget budget = known.limits().scaled(shortBudget());
         HybridTime time = HybridTime.max(now, shard.appliedStamp());
         RowSource rows = shard.rows().programRows(time).passingAtMost(budget.steps());
         try {
@@ -208,6 +211,19 @@ public final class ProgramStateMachine {
         } catch (NewestRows.TooManyDeleted _) {
             return Optional.empty();
         }
+    }
+
+    /// A snapshot of a memory table passes all its rows on the loop. So a query stays there while
+    /// it costs less than that, and at most as much as a command.
+    private ProgramBudget shortBudget() {
+        ProgramBudget usual = ProgramBudget.SHORT_QUERY;
+        long times = shard.rowsOnHeap() / SNAPSHOT_ROWS_PER_STEP / usual.steps();
+        return times <= 1
+                ? usual
+                : new ProgramBudget(
+                        Math.min(times * usual.steps(), ProgramBudget.COMMAND.steps()),
+                        Math.min(times * usual.bytes(), ProgramBudget.COMMAND.bytes()),
+                        false);
     }
 
     /// A job that runs the query on the present rows. Nothing may be

@@ -400,6 +400,11 @@ public final class ShardStore {
         return rows;
     }
 
+    /// The live rows of a memory table; 0 for any other.
+    int rowsOnHeap() {
+        return store instanceof HeapStore heap ? heap.liveRows() : 0;
+    }
+
     public ProgramStateMachine programs() {
         return programs;
     }
