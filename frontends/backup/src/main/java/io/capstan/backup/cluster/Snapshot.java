@@ -198,6 +198,11 @@ public final class Snapshot {
         return hasTransactions && !hasOnlyCurrentRows(table);
     }
 
+    /// See [SavedTable#omitsRows].
+    public static boolean omitsRows(TableEntry table) {
+        return SavedTable.empty(table.name(), table.policy()).omitsRows();
+    }
+
     /// Why the rows read so far may have only a part of some transaction.
     public Optional<String> inconsistency() {
         return hasTransactions || clusterVersion(client) < Feature.TRANSACTIONS.since()
@@ -212,6 +217,7 @@ public final class Snapshot {
     }
 
     public RowCursor read(TableEntry table, KeyRange range) {
+        if (omitsRows(table)) return () -> null;
         if (isPointInTime(table))
             return new TableCursor(
                     table.name(), table.policy(), range, start -> page(table, start));

@@ -12,6 +12,7 @@ import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.request.Row;
 import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -51,6 +52,8 @@ public final class TableDescriptions {
     /// numbers again.
     private static int neededVersion(TableEntry table) {
         if (KeyspaceNames.belongsToSql(table.name())) return Feature.LARGE_VALUES.since();
+        if (GatewayTables.isOfRedis(table.name(), table.policy().keepsPrefixes()))
+            return Feature.REDIS.since();
         return HistoryEpoch.isKeptIn(table.name(), table.policy())
                 ? Feature.HISTORY_EPOCHS.since()
                 : 0;

@@ -48,6 +48,13 @@ public record SavedTable(
         return GatewayTables.gatewayOf(name, keepsPrefixes());
     }
 
+    /// Whether it is a database of Redis in memory. That cannot be read as of one time, and the
+    /// rows of different times would be broken keys.
+    public boolean omitsRows() {
+        return GatewayTables.isOfRedis(name, keepsPrefixes())
+                && "memory".equals(options.get("durability"));
+    }
+
     /// Its name, or one such as `cql.*` for all tables of its gateway.
     public String groupName() {
         return gateway().map(gateway -> gateway + ".*").orElse(name);

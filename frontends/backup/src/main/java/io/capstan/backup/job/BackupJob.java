@@ -151,7 +151,11 @@ public final class BackupJob {
     private void reportExceptions(Snapshot snapshot, boolean isTimeChosen) {
         for (TableEntry table : snapshot.tables()) {
             if (snapshot.isPointInTime(table)) continue;
-            if (table.policy().has(Trait.TRANSACTIONS))
+            if (Snapshot.omitsRows(table))
+                progress.notice(
+                        table.name()
+                                + " is saved without its keys: a memory table cannot be read as of one time");
+            else if (table.policy().has(Trait.TRANSACTIONS))
                 progress.notice(
                         table.name()
                                 + " is not saved as of one time: that needs cluster version 4");

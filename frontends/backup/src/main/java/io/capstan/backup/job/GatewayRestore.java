@@ -12,8 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// What a restore must know of the gateways for DynamoDB, CQL and etcd. Their tables are useless
-/// without their schemas, so each gateway is restored as a whole.
+/// What a restore must know of the gateways for DynamoDB, CQL, etcd and Redis. Their tables are
+/// useless without their schemas, so each gateway is restored as a whole.
 final class GatewayRestore {
     /// Tokens are logins, and no data. Those of the present stay valid.
     private static final String ETCD_TOKENS = "etcd-tokens";

@@ -158,8 +158,10 @@ public final class RestoreJob {
         if (!options.replace()) requireNoOtherData(name, saved);
     }
 
-    /// No write can take back a cell with a later timestamp.
+    /// No write can take back a cell with a later timestamp. And an eviction must not meet a
+    /// half-deleted key of Redis.
     private boolean isCreatedAnew(TableEntry table) {
+        if (Snapshot.omitsRows(table)) return options.replace();
         return options.replace()
                 && table.policy()
                         .quorum()
@@ -168,6 +170,10 @@ public final class RestoreJob {
     }
 
     private static void requireSameKind(TableEntry table, SavedTable saved) {
+        if (Snapshot.omitsRows(table) != saved.omitsRows() && saved.gateway().isPresent())
+            throw new BackupException(
+                    "table %s exists, and its option durability is not the saved one; drop it",
+                    table.name());
         Map<String, String> actual = PolicyOptions.toOptions(table.policy());
         for (String option : FIXED_OPTIONS)
             if (!Objects.equals(actual.get(option), saved.options().get(option)))
@@ -335,7 +341,7 @@ public final class RestoreJob {
     /// partition.
     private void writeRows(String name, SavedTable saved) {
         TablePolicy policy = policyOf(name);
-        boolean hasDeadlines = policy.keepsPrefixes() && policy.has(Trait.TRANSACTIONS);
+        boolean hasDeadlines = policy.keepsPrefixes() && policy.runsPrograms();
         Predicate<SavedRow> isDeadline = row -> hasDeadlines && Deadline.isKey(row.routingKey());
         if (hasDeadlines && options.replace())
             writeRows(name, SavedTable.empty(name, policy), isDeadline, (_, _) -> {});

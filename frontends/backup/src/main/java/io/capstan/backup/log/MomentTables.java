@@ -124,6 +124,10 @@ final class MomentTables {
 
     private void add(String name, LoggedTable table) {
         if (group(name).equals(CQL)) return;
+        if (table.asOf(time).omitsRows()) {
+            tables.put(name, table.asOf(time));
+            return;
+        }
         if (table.history().isEmpty()) {
             addFromBackup(name, table);
             return;
