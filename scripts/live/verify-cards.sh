@@ -17,8 +17,10 @@ cql - cql
 dynamodb - dynamodb
 dynamodb-quorum - dynamodb --replication quorum
 etcd - etcd
+redis - redis
 false-level linearizability cql --claim linearizable --faults partition
 false-availability availability etcd --claim available --faults partition
+false-readonly linearizability redis --claim linearizable --faults partition
 false-isolation serializable sql --workload list-append --claim serializable --faults none'
 
 [ "${1:-}" != --list ] || exec cut -d' ' -f1 <<<"$runs"
