@@ -34,6 +34,8 @@
     <module>frontends/dynamo</module>
     <module>frontends/cql</module>
     <module>frontends/etcd</module>
+    <module>frontends/lua</module>
+    <module>frontends/redis</module>
     <module>frontends/backup</module>
     <module>frontends/saga</module>
     <module>frontends/transfer</module>
@@ -125,6 +127,8 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-dynamo</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-cql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-etcd</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-lua</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-redis</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-saga</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-transfer</artifactId><version>${project.version}</version></dependency>

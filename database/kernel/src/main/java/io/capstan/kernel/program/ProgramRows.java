@@ -161,6 +161,11 @@ public final class ProgramRows {
         return count[0];
     }
 
+    /// Takes back all writes of this run, so that it can report a failure in its output.
+    public void discardWrites() {
+        writes.clear();
+    }
+
     private void write(Mutation write, int valueBytes) {
         Bytes key = write.key();
         if (!budget.mayWrite()) throw fail(false, "it wrote in a query");

@@ -1,0 +1,83 @@
+package io.capstan.redis.command;
+
+import io.capstan.core.Bytes;
+import io.capstan.redis.resp.Glob;
+import io.capstan.redis.resp.Numbers;
+import io.capstan.redis.resp.RedisError;
+import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.Texts;
+import io.capstan.redis.store.Database;
+import io.capstan.redis.store.Type;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/// The cursor and options of `SCAN`, `HSCAN`, `SSCAN` and `ZSCAN`.
+public final class ScanOptions {
+    /// A greater `COUNT` is lowered to this, so that a page fits into a reply.
+    private static final int MAX_COUNT = 10_000;
+
+    private final Database database;
+    private final long cursor;
+    private long count = 10;
+    private @Nullable Bytes pattern;
+    private @Nullable String type;
+    private boolean hasValues = true;
+
+    /// The cursor is the word at `at`.
+    public ScanOptions(Call call, int at) {
+        database = call.database();
+        try {
+            cursor = Long.parseUnsignedLong(Texts.quoted(call.get(at)));
+        } catch (NumberFormatException _) {
+            throw RedisError.of("invalid cursor");
+        }
+        for (int i = at + 1; i < call.size(); i++) {
+            String option = call.word(i);
+            if (option.equals("count")) count = call.integer(++i);
+            else if (option.equals("match")) pattern = call.get(++i);
+            else if (option.equals("type") && call.name().equals("scan")) type = call.word(++i);
+            else if (option.equals("novalues") && call.name().equals("hscan")) hasValues = false;
+            else if (option.equals("noscores") && call.name().equals("zscan")) hasValues = false;
+            else throw RedisError.syntax();
+            if (count < 1) throw RedisError.syntax();
+        }
+    }
+
+    public long cursor() {
+        return cursor;
+    }
+
+    public long count() {
+        return Math.min(count, MAX_COUNT);
+    }
+
+    public boolean hasValues() {
+        return hasValues;
+    }
+
+    public boolean matches(Bytes name) {
+        return pattern == null || matches(database, pattern, name);
+    }
+
+    /// A match of a [Glob] that the command pays for.
+    public static boolean matches(Database database, Bytes pattern, Bytes name) {
+        long[] steps = {0};
+        return Glob.matches(
+                pattern,
+                name,
+                more -> {
+                    database.spend((steps[0] + more) / 16);
+                    steps[0] = (steps[0] + more) % 16;
+                });
+    }
+
+    public boolean matches(Type other) {
+        return type == null || type.equals(other.word());
+    }
+
+    public static Reply page(long nextCursor, List<Reply> items) {
+        return Reply.array(Reply.of(Numbers.print(nextCursor)), new Reply.Array(items));
+    }
+}

@@ -1,0 +1,5 @@
+/// The commands on hashes.
+@NullMarked
+package io.capstan.redis.data.hash;
+
+import org.jspecify.annotations.NullMarked;

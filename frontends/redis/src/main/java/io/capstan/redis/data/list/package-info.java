@@ -1,0 +1,5 @@
+/// The commands on lists.
+@NullMarked
+package io.capstan.redis.data.list;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,98 @@
+package io.capstan.redis.data.string;
+
+import io.capstan.core.Bytes;
+import io.capstan.redis.resp.RedisError;
+import io.capstan.redis.store.Database;
+import io.capstan.redis.store.Type;
+import io.capstan.redis.store.Value;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+
+/// The bytes of a string. A short string is the header of its value. A long one has its length
+/// there, and chunks in the tree, so that reading or writing a range costs only that range. Bytes
+/// that no chunk has are zero.
+public record StringValue(Database database, Value value) {
+    public static final int MAX_BYTES = 512 << 20;
+
+    static final int CHUNK_BYTES = 16 << 10;
+
+    /// Throws `WRONGTYPE` for another type.
+    public static @Nullable StringValue find(Database database, Bytes key) {
+        Value value = database.find(key, Type.STRING);
+        return value == null ? null : new StringValue(database, value);
+    }
+
+    /// The key's string, or an empty one that is not saved yet.
+    public static StringValue open(Database database, Bytes key) {
+        return new StringValue(database, database.open(key, Type.STRING));
+    }
+
+    /// A string that replaces the key's value once it is saved.
+    public static StringValue create(Database database, Bytes key, Bytes content) {
+        StringValue created = new StringValue(database, database.create(key, Type.STRING));
+        created.write(0, content);
+        return created;
+    }
+
+    private boolean isChunked() {
+        return !value.tree().isEmpty();
+    }
+
+    public int length() {
+        return isChunked() ? (int) value.header().longAt(0) : value.header().length();
+    }
+
+    /// All bytes, for a reply.
+    public Bytes read() {
+        database.requireReplyFits(length());
+        return read(0, length());
+    }
+
+    /// The range must lie within the string.
+    public Bytes read(int from, int until) {
+        database.spend((until - from) / 64);
+        if (!isChunked()) return value.header().slice(from, until);
+        byte[] result = new byte[until - from];
+        for (int start = from - from % CHUNK_BYTES; start < until; start += CHUNK_BYTES) {
+            Bytes chunk = chunk(start);
+            int first = Math.max(from - start, 0);
+            int end = Math.min(until - start, chunk.length());
+            if (first < end) chunk.slice(first, end).copyTo(result, start + first - from);
+        }
+        return Bytes.wrap(result);
+    }
+
+    /// Overwrites bytes, and extends the string if it ends earlier.
+    public void write(long offset, Bytes content) {
+        if (offset > MAX_BYTES - content.length())
+            throw RedisError.of("string exceeds maximum allowed size (proto-max-bulk-len)");
+        int from = (int) offset;
+        int until = from + content.length();
+        int length = Math.max(length(), until);
+        if (length <= CHUNK_BYTES) {
+            value.setHeader(overwritten(value.header(), from, content));
+            return;
+        }
+        if (!isChunked()) value.tree().put(Bytes.ofLong(0), value.header());
+        value.setHeader(Bytes.ofLong(length));
+        for (int start = from - from % CHUNK_BYTES; start < until; start += CHUNK_BYTES) {
+            int first = Math.max(from, start);
+            Bytes part = content.slice(first - from, Math.min(until, start + CHUNK_BYTES) - from);
+            value.tree().put(Bytes.ofLong(start), overwritten(chunk(start), first - start, part));
+        }
+    }
+
+    private Bytes chunk(int start) {
+        return Objects.requireNonNullElse(value.tree().get(Bytes.ofLong(start)), Bytes.EMPTY);
+    }
+
+    private static Bytes overwritten(Bytes old, int offset, Bytes content) {
+        if (offset == 0 && content.length() >= old.length()) return content;
+        byte[] result = new byte[Math.max(old.length(), offset + content.length())];
+        old.copyTo(result, 0);
+        content.copyTo(result, offset);
+        return Bytes.wrap(result);
+    }
+}

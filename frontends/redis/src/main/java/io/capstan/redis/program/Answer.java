@@ -1,0 +1,54 @@
+package io.capstan.redis.program;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.redis.command.Call;
+import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.RespWriter;
+
+import java.util.List;
+
+/// What has become of a [Unit]. Replies are encoded for its client.
+public sealed interface Answer {
+    /// A reply for each of its commands.
+    record Replies(List<Bytes> replies) implements Answer {}
+
+    /// A watched key has changed, so nothing ran.
+    record Aborted() implements Answer {}
+
+    /// A blocking command has found nothing. Changes of its keys come after this event's position.
+    record Waits(Call.Wait terms, Bytes timeoutReply, long position) implements Answer {}
+
+    /// One error stands for the whole unit.
+    record Failed(Bytes error) implements Answer {
+        public static Failed of(Reply.Failure error) {
+            return new Failed(RespWriter.encode(error, false));
+        }
+    }
+
+    default void write(WireWriter out) {
+        switch (this) {
+            case Replies(List<Bytes> replies) -> Unit.writeAll(replies, out.u8(0));
+            case Aborted _ -> out.u8(1);
+            case Waits(Call.Wait terms, Bytes reply, long position) ->
+                    Unit.writeAll(
+                            terms.words(),
+                            out.u8(2).bytes(reply).varint(position).varint(terms.timeoutMillis()));
+            case Failed(Bytes error) -> out.u8(3).bytes(error);
+        }
+    }
+
+    static Answer read(WireReader in) {
+        return switch (in.u8()) {
+            case 0 -> new Replies(Unit.readAll(in));
+            case 1 -> new Aborted();
+            case 2 -> {
+                Bytes reply = in.bytes();
+                long position = in.varint();
+                yield new Waits(new Call.Wait(in.varint(), Unit.readAll(in)), reply, position);
+            }
+            default -> new Failed(in.bytes());
+        };
+    }
+}

@@ -1,0 +1,137 @@
+package io.capstan.redis.program;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.ProgramCall;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireReader;
+import io.capstan.kernel.program.ProgramRows;
+import io.capstan.kernel.program.ShardProgram;
+import io.capstan.redis.command.BudgetExceeded;
+import io.capstan.redis.command.Call;
+import io.capstan.redis.command.Command;
+import io.capstan.redis.command.CommandTable;
+import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.RespWriter;
+import io.capstan.redis.store.Database;
+import io.capstan.redis.store.RowKeys;
+import io.capstan.redis.store.Upkeep;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// The program that holds one numbered database in one partition. The first byte of its arguments
+/// says what it does.
+///
+/// Invariants
+/// 1. Each [Unit] is atomic, and sees all units before it.
+/// 2. A run that exceeds a budget changes nothing, and fails alike on every replica.
+public final class DatabaseProgram implements ShardProgram {
+    public static final int KIND = 64;
+
+    static final int RUN = 1;
+    private static final int UPKEEP = 2;
+    private static final int EVICT = 3;
+    static final int EVENTS = 4;
+
+    /// Once a batch has used or returned so much, its other units must be sent again. So a unit has
+    /// most of a program's budget, whichever units come before it.
+    private static final int BATCH_STEPS = 16_384;
+
+    private static final int BATCH_BYTES = 4 << 20;
+    private static final int BATCH_REPLY_BYTES = 256 << 10;
+
+    private final CommandTable commands = AllCommands.table();
+
+    public static ProgramCall call(Bytes arguments) {
+        return new ProgramCall(KIND, RowKeys.ALL, arguments);
+    }
+
+    @Override
+    public Bytes run(Bytes arguments, ProgramRows rows) {
+        WireReader in = new WireReader(arguments);
+        int step = in.u8();
+        if (step == RUN) return run(Batch.read(in), rows).encode();
+        if (step == EVENTS)
+            return Events.read(new Database(rows, Database.Mode.QUERY).events(), in.varint());
+        Upkeep upkeep = new Upkeep(new Database(rows, Database.Mode.COMMAND));
+        if (step == UPKEEP) {
+            upkeep.deadlinePassed();
+        } else if (step == EVICT) {
+            List<Bytes> victims = new ArrayList<>();
+            while (in.remaining() > 0) victims.add(in.bytes());
+            upkeep.evict(victims);
+        } else {
+            throw new MalformedDataException("there is no step " + step);
+        }
+        finish(upkeep);
+        return Bytes.EMPTY;
+    }
+
+    @Override
+    public boolean freesSpace(Bytes arguments) {
+        return arguments.at(0) != RUN || arguments.at(1) != 0;
+    }
+
+    private static void finish(Upkeep upkeep) {
+        upkeep.finish(KIND, Bytes.wrap(new byte[] {UPKEEP}));
+    }
+
+    private Output run(Batch batch, ProgramRows rows) {
+        Database database = new Database(rows, batch.mode());
+        database.describe(batch.database(), batch.roomBytes());
+        List<Answer> answers = new ArrayList<>(batch.units().size());
+        long replyBytes = 0;
+        try {
+            for (Unit unit : batch.units()) {
+                Answer answer = run(unit, database);
+                answers.add(answer);
+                if (answer instanceof Answer.Replies(List<Bytes> replies))
+                    for (Bytes reply : replies) replyBytes += reply.length();
+                if (replyBytes > BATCH_REPLY_BYTES || rows.hasUsed(BATCH_STEPS, BATCH_BYTES)) break;
+            }
+        } catch (Database.NeedsCommand _) {
+            return new Output.NeedsCommand();
+        } catch (BudgetExceeded exceeded) {
+            rows.discardWrites();
+            return new Output.Rejected(answers.size(), Answer.Failed.of(exceeded.reply()));
+        }
+        if (!database.mayWrite()) return new Output.Answered(answers);
+        Upkeep upkeep = new Upkeep(database);
+        if (!upkeep.writeCommands()) return withoutRoom(batch, rows);
+        finish(upkeep);
+        return new Output.Answered(answers);
+    }
+
+    /// Several units fail as over the program's budget, so that the gateway sends each alone.
+    private static Output withoutRoom(Batch batch, ProgramRows rows) {
+        if (batch.units().size() > 1) rows.requireOutputFits(Long.MAX_VALUE);
+        rows.discardWrites();
+        String error =
+                "OOM one command may write at most "
+                        + batch.roomBytes()
+                        + " bytes to this memory table; write less at once, or raise its max_bytes";
+        return new Output.Rejected(0, Answer.Failed.of(new Reply.Failure(error)));
+    }
+
+    private Answer run(Unit unit, Database database) {
+        for (Unit.Watch watch : unit.watches())
+            if (!database.isUnchanged(watch.key(), watch.version())) return new Answer.Aborted();
+        List<Bytes> replies = new ArrayList<>(unit.commands().size());
+        long bytes = 0;
+        for (List<Bytes> words : unit.commands()) {
+            Command command = commands.findAny(words);
+            Call call = new Call(database, commands, command, words, unit.isResp3(), unit.origin());
+            long before = bytes;
+            Bytes reply =
+                    RespWriter.encode(
+                            call.run(),
+                            unit.isResp3(),
+                            size -> database.requireReplyFits(before + size));
+            Call.Wait wait = call.pendingWait();
+            if (wait != null) return new Answer.Waits(wait, reply, database.events().position());
+            replies.add(reply);
+            bytes += reply.length();
+        }
+        return new Answer.Replies(replies);
+    }
+}

@@ -1,0 +1,75 @@
+package io.capstan.redis.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireWriter;
+
+import java.util.function.Predicate;
+
+/// The latest [Event]s of a database. They commit with the change that causes them, so a gateway
+/// that follows them misses none in a failover.
+public final class EventLog {
+    /// Older events are removed. A gateway that has not read them learns of its loss.
+    private static final long MAX_AGE_MILLIS = 60_000;
+
+    private static final long MAX_BYTES = 32 << 20;
+
+    private final Storage storage;
+    private final State state;
+    private final RootedTree events;
+
+    EventLog(Storage storage) {
+        this.storage = storage;
+        state = storage.state;
+        events = new RootedTree(storage, RowKeys.KEPT, 'e');
+    }
+
+    /// The position of the latest event.
+    public long position() {
+        return state.lastEvent;
+    }
+
+    public void publish(Bytes channel, Bytes message) {
+        add(true, channel, message);
+    }
+
+    void wake(Bytes key) {
+        add(false, key, Bytes.EMPTY);
+    }
+
+    private void add(boolean isMessage, Bytes name, Bytes payload) {
+        Event event = new Event(storage.nextNumber(), isMessage, name, payload);
+        Bytes encoded = event.write(new WireWriter(24 + name.length() + payload.length())).take();
+        events.get().put(Bytes.ofLong(event.position()), encoded);
+        state.lastEvent = event.position();
+        state.eventBytes += encoded.length();
+    }
+
+    public boolean hasLostEventsAfter(long position) {
+        return position < state.trimmedEvent;
+    }
+
+    /// Passes the encoded events after this position while `visitor` returns true.
+    public void readAfter(long position, Predicate<Bytes> visitor) {
+        Tree tree = events.get();
+        long first = tree.rankOf(Bytes.ofLong(position + 1));
+        tree.scan(first, tree.size(), false, item -> visitor.test(item.value()));
+    }
+
+    /// When the oldest event should go; the greatest number if there is none.
+    long trimAtMillis() {
+        if (state.eventBytes == 0) return Long.MAX_VALUE;
+        if (state.eventBytes > (state.roomBytes == 0 ? MAX_BYTES : 2 * state.roomBytes))
+            return storage.nowMillis();
+        return events.get().at(0).key().longAt(0) / 1000 + MAX_AGE_MILLIS;
+    }
+
+    void removeOldest() {
+        Item oldest = events.get().removeAt(0);
+        state.trimmedEvent = oldest.key().longAt(0);
+        state.eventBytes -= oldest.value().length();
+    }
+
+    void write() {
+        events.write();
+    }
+}

@@ -1,0 +1,58 @@
+package io.capstan.redis.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.policy.MemoryOptions;
+import io.capstan.kernel.program.HistoryEpoch;
+import io.capstan.kernel.program.ProgramRows;
+
+/// What the parts of a database share during one run of its program: rows, state and budget.
+final class Storage {
+    /// So many units of [#spend] make one step of the program's budget.
+    static final int UNITS_PER_STEP = 16;
+
+    final ProgramRows rows;
+    final State state;
+    final Database.Mode mode;
+    final Garbage garbage;
+
+    private long unpaidUnits;
+    private long writtenBytes;
+
+    Storage(ProgramRows rows, Database.Mode mode) {
+        this.rows = rows;
+        this.mode = mode;
+        state = new State(rows);
+        garbage = new Garbage(rows, state);
+    }
+
+    long nowMillis() {
+        return rows.time().millis();
+    }
+
+    void spend(long units) {
+        unpaidUnits += units;
+        if (unpaidUnits < UNITS_PER_STEP) return;
+        rows.spend(unpaidUnits / UNITS_PER_STEP);
+        unpaidUnits %= UNITS_PER_STEP;
+    }
+
+    void requireWritable() {
+        if (mode != Database.Mode.COMMAND) throw new Database.NeedsCommand();
+    }
+
+    /// The numbers follow the clock, so none is used again after a restore or a loss of rows.
+    long nextNumber() {
+        requireWritable();
+        state.lastNumber = Math.max(state.lastNumber + 1, HistoryEpoch.firstNumber(rows.time()));
+        return state.lastNumber;
+    }
+
+    void put(Bytes key, Bytes value) {
+        writtenBytes += MemoryOptions.ROW_OVERHEAD + key.length() + value.length();
+        rows.put(key, value);
+    }
+
+    long writtenBytes() {
+        return writtenBytes;
+    }
+}

@@ -1,0 +1,6 @@
+/// How one numbered database lies in the rows of its shard. Start with
+/// [io.capstan.redis.store.Database]; `docs/internals/redis.md` has the layout.
+@NullMarked
+package io.capstan.redis.store;
+
+import org.jspecify.annotations.NullMarked;
