@@ -93,11 +93,7 @@ public final class NodeGateways implements NodeService {
         ports.keySet().forEach(kind -> started.put(kind, new CompletableFuture<>()));
         loop.execute(() -> {
             shared.start(advertised, () -> started.forEach(this::startWhenAllowed));
-            Catalog catalog = host.knowledge().catalog();
-            started.forEach((kind, its) -> {
-                if (catalog.version() > 0 && catalog.wantedVersion() < kind.feature().since())
-                    its.complete(false);
-            });
+            started.forEach(this::endWaitIfTooEarly);
         });
         started.values()
                 .forEach(its ->
@@ -106,7 +102,14 @@ public final class NodeGateways implements NodeService {
         started.values().forEach(CompletableFuture::join);
     }
 
+    private void endWaitIfTooEarly(GatewayKind kind, CompletableFuture<Boolean> started) {
+        Catalog catalog = host.knowledge().catalog();
+        if (catalog.version() > 0 && catalog.wantedVersion() < kind.feature().since())
+            started.complete(false);
+    }
+
     private void startWhenAllowed(GatewayKind kind, CompletableFuture<Boolean> started) {
+        endWaitIfTooEarly(kind, started);
         shared.whenAllowed(
                 kind,
                 () -> {
