@@ -1,0 +1,166 @@
+package io.capstan.redis.script;
+
+import io.capstan.core.Bytes;
+import io.capstan.lua.Lua;
+import io.capstan.lua.value.Budget;
+import io.capstan.lua.value.Table;
+import io.capstan.lua.value.Values;
+import io.capstan.lua.vm.Arguments;
+import io.capstan.lua.vm.Completion;
+import io.capstan.lua.vm.Machine;
+import io.capstan.redis.command.BudgetExceeded;
+import io.capstan.redis.command.Call;
+import io.capstan.redis.command.Command;
+import io.capstan.redis.resp.RedisError;
+import io.capstan.redis.resp.Reply;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// One run of a script: its budget, and the commands that it calls.
+///
+/// A script that fails keeps its earlier writes, as in Redis. One that exceeds its budget changes
+/// nothing.
+final class ScriptRun {
+    /// A script holds the event loop of every replica; this is some 0.15 s. Beyond it, it fails.
+    static final int MAX_STEPS = 10_000_000;
+
+    /// All strings, tables and functions that a run makes, also those that it has dropped again.
+    static final int MAX_ALLOCATED_BYTES = 64 << 20;
+
+    /// The database's budget pays for Lua's, so that many scripts in one batch end that batch.
+    private static final int STEPS_PER_UNIT = 8;
+
+    private static final int BYTES_PER_UNIT = 128;
+
+    private static final int COMMAND_STEPS = 20;
+
+    private final Call call;
+    private final boolean mayWrite;
+    private final Budget budget = new Budget(MAX_STEPS, MAX_ALLOCATED_BYTES);
+
+    /// The protocol in which the script sees replies. That of its client does not matter.
+    boolean isResp3;
+
+    ScriptRun(Call call, boolean mayWrite) {
+        this.call = call;
+        this.mayWrite = mayWrite;
+    }
+
+    Reply run(Lua lua, Script script, int keys) {
+        Reply reply;
+        try {
+            reply = execute(lua, script, keys);
+        } catch (io.capstan.lua.value.BudgetExceeded exceeded) {
+            pay();
+            throw overBudget(exceeded.resource());
+        }
+        pay();
+        return reply;
+    }
+
+    private Reply execute(Lua lua, Script script, int keys) {
+        Map<String, Object> globals = new LinkedHashMap<>();
+        globals.put("KEYS", strings(call.from(3).subList(0, keys)));
+        globals.put("ARGV", strings(call.from(3 + keys)));
+        Machine machine = lua.start(budget, call.database().random(), globals, this);
+        return switch (machine.protectedCall(machine.load(script.chunk()))) {
+            case Completion.Returned returned ->
+                    new ToReply(isResp3, budget).convert(returned.first());
+            case Completion.Failed failed ->
+                    new Reply.Failure(
+                            message(failed.error())
+                                    + " script: on @"
+                                    + failed.chunkName()
+                                    + ":"
+                                    + failed.line()
+                                    + ".");
+        };
+    }
+
+    private Table strings(List<Bytes> words) {
+        Table table = new Table(budget);
+        for (Bytes word : words)
+            table.setAt(table.length() + 1L, ToLua.string(word, budget), budget);
+        return table;
+    }
+
+    private String message(Object error) {
+        if (!(error instanceof Table table)) return "ERR " + Values.describe(error, budget);
+        return table.get("err", budget) instanceof String text ? text : "ERR unknown error";
+    }
+
+    /// Runs the command of a `redis.call`. An error is a reply.
+    Reply command(Arguments arguments) {
+        budget.steps(COMMAND_STEPS);
+        try {
+            List<Bytes> words = words(arguments);
+            Command command = find(words);
+            if (command.is(Command.Flag.NOT_IN_SCRIPTS) || command.is(Command.Flag.LOCAL))
+                throw RedisError.of("This Redis command is not allowed from script");
+            if (command.is(Command.Flag.WRITES) && !mayWrite)
+                throw RedisError.of("Write commands are not allowed from read-only scripts.");
+            return new Call(
+                            call.database(),
+                            call.commands(),
+                            command,
+                            words,
+                            isResp3,
+                            Call.Origin.SCRIPT)
+                    .run();
+        } catch (RedisError error) {
+            return error.reply();
+        }
+    }
+
+    private List<Bytes> words(Arguments arguments) {
+        if (arguments.count() == 0)
+            throw RedisError.of("Please specify at least one argument for this call");
+        List<Bytes> words = new ArrayList<>(arguments.count());
+        for (int i = 1; i <= arguments.count(); i++)
+            words.add(ToReply.bytes(word(arguments.get(i)), budget));
+        return words;
+    }
+
+    /// A number keeps all its digits here, unlike in `tostring`.
+    private String word(Object value) {
+        if (value instanceof String text) return text;
+        if (!(value instanceof Double number))
+            throw RedisError.of("Command arguments must be strings or integers");
+        return ToLua.decimal(number + 0.0, budget); // -0 becomes 0
+    }
+
+    private Command find(List<Bytes> words) {
+        try {
+            return call.commands().find(words);
+        } catch (RedisError error) {
+            String text = error.reply().text();
+            if (text.startsWith("ERR unknown command"))
+                throw RedisError.of("Unknown command called from script");
+            if (text.startsWith("ERR wrong number"))
+                throw RedisError.of("Wrong number of args calling command from script");
+            throw error;
+        }
+    }
+
+    private void pay() {
+        long steps = MAX_STEPS - budget.remainingSteps();
+        long bytes = MAX_ALLOCATED_BYTES - budget.remainingBytes();
+        call.database().spend(steps / STEPS_PER_UNIT + bytes / BYTES_PER_UNIT);
+    }
+
+    private static BudgetExceeded overBudget(
+            io.capstan.lua.value.BudgetExceeded.Resource resource) {
+        String cause =
+                switch (resource) {
+                    case STEPS -> "needs more than " + MAX_STEPS + " steps";
+                    case BYTES -> "allocates more than " + MAX_ALLOCATED_BYTES + " bytes";
+                };
+        return new BudgetExceeded(
+                "ERR the script "
+                        + cause
+                        + ", so its changes were taken back; do less in one script");
+    }
+}
