@@ -3,6 +3,7 @@ package io.capstan.redis.data.string;
 import io.capstan.core.Bytes;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.store.Database;
+import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
 
@@ -84,7 +85,40 @@ public record StringValue(Database database, Value value) {
         }
     }
 
-    private Bytes chunk(int start) {
+    /// Appends zeros up to this length. They need at most one chunk.
+    void extend(int length) {
+        if (length > length()) write(length - 1, Bytes.wrap(new byte[1]));
+    }
+
+    /// Bytes that are stored together, and their offset in the string.
+    record Piece(int start, Bytes bytes) {
+        int end() {
+            return start + bytes.length();
+        }
+    }
+
+    /// The first stored bytes in a range. It skips absent chunks at no cost.
+    @Nullable Piece firstPiece(int from, int until) {
+        if (!isChunked()) return clipped(0, value.header(), from, until);
+        long rank = value.tree().rankOf(Bytes.ofLong(from - from % CHUNK_BYTES));
+        for (; from < until && rank < value.tree().size(); rank++) {
+            Item chunk = value.tree().at(rank);
+            int start = (int) chunk.key().longAt(0);
+            Piece piece = clipped(start, chunk.value(), from, until);
+            if (piece != null || start >= until) return piece;
+        }
+        return null;
+    }
+
+    private static @Nullable Piece clipped(int start, Bytes chunk, int from, int until) {
+        int first = Math.max(from - start, 0);
+        int end = Math.min(until - start, chunk.length());
+        return first < end ? new Piece(start + first, chunk.slice(first, end)) : null;
+    }
+
+    /// What is stored from `start`, a multiple of [#CHUNK_BYTES], on.
+    Bytes chunk(int start) {
+        if (!isChunked()) return start == 0 ? value.header() : Bytes.EMPTY;
         return Objects.requireNonNullElse(value.tree().get(Bytes.ofLong(start)), Bytes.EMPTY);
     }
 
