@@ -28,11 +28,7 @@ public final class ScanOptions {
     /// The cursor is the word at `at`.
     public ScanOptions(Call call, int at) {
         database = call.database();
-        try {
-            cursor = Long.parseUnsignedLong(Texts.quoted(call.get(at)));
-        } catch (NumberFormatException _) {
-            throw RedisError.of("invalid cursor");
-        }
+        cursor = cursor(call, at);
         for (int i = at + 1; i < call.size(); i++) {
             String option = call.word(i);
             if (option.equals("count")) count = call.integer(++i);
@@ -42,6 +38,14 @@ public final class ScanOptions {
             else if (option.equals("noscores") && call.name().equals("zscan")) hasValues = false;
             else throw RedisError.syntax();
             if (count < 1) throw RedisError.syntax();
+        }
+    }
+
+    public static long cursor(Words words, int at) {
+        try {
+            return Long.parseUnsignedLong(Texts.quoted(words.get(at)));
+        } catch (NumberFormatException _) {
+            throw RedisError.of("invalid cursor");
         }
     }
 

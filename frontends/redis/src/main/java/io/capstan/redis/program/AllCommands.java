@@ -4,6 +4,7 @@ import io.capstan.redis.command.Command;
 import io.capstan.redis.command.CommandTable;
 import io.capstan.redis.data.ExpiryCommands;
 import io.capstan.redis.data.KeyCommands;
+import io.capstan.redis.data.ObjectCommands;
 import io.capstan.redis.data.hash.HashCommands;
 import io.capstan.redis.data.list.ListCommands;
 import io.capstan.redis.data.set.SetCommands;
@@ -33,6 +34,7 @@ public final class AllCommands {
         groups.put("streams", StreamCommands.all());
         groups.put("sorting", SortCommands.all());
         groups.put("keys", KeyCommands.all());
+        groups.put("objects", ObjectCommands.all());
         groups.put("expiry", ExpiryCommands.all());
         groups.put("scripts", ScriptCommands.all());
         return new CommandTable(groups);

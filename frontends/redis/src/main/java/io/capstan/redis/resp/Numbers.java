@@ -58,6 +58,11 @@ public final class Numbers {
         return value == 0 && new BigDecimal(text).signum() != 0 ? Double.NaN : finite(value);
     }
 
+    /// [#decimal] for the bounds of scores and the weights of `SORT`, where an empty text is 0.
+    public static double lenientDecimal(Bytes bytes) {
+        return bytes.isEmpty() ? 0 : decimal(bytes);
+    }
+
     private static double finite(double value) {
         return Double.isInfinite(value) ? Double.NaN : value;
     }
