@@ -52,14 +52,7 @@ public final class TestDatabase {
         } catch (RedisError error) {
             return error.reply();
         }
-        Answer answer = answer(Unit.of(words, isResp3));
-        return ReplyReader.decode(
-                switch (answer) {
-                    case Answer.Replies replies -> replies.replies().getFirst();
-                    case Answer.Waits waits -> waits.timeoutReply();
-                    case Answer.Failed failed -> failed.error();
-                    case Answer.Aborted _ -> throw new AssertionError(answer);
-                });
+        return ReplyReader.decode(answer(Unit.of(words, isResp3)).reply());
     }
 
     /// Like a gateway, it tries reads as a query first.

@@ -83,7 +83,7 @@ public final class Call extends Words {
     /// transaction or script nothing waits. `retry` is the command for the next attempt.
     public Reply await(long timeoutMillis, List<Bytes> retry) {
         if (origin == Origin.CLIENT || origin == Origin.RETRY) {
-            for (Bytes key : command.keys().in(from(0))) database.await(key);
+            for (Bytes key : command.awaitedKeys(from(0))) database.await(key);
             wait = new Wait(timeoutMillis, retry);
         }
         return Reply.NULL_ARRAY;

@@ -1,5 +1,6 @@
 package io.capstan.redis.command;
 
+import io.capstan.core.Bytes;
 import io.capstan.redis.resp.Reply;
 
 import java.util.EnumSet;
@@ -52,6 +53,16 @@ public record Command(String name, int arity, Keys keys, Set<Flag> flags, Handle
         all.addAll(flags);
         all.addAll(List.of(more));
         return new Command(name, arity, keys, all, handler);
+    }
+
+    /// Whether a full disk accepts it.
+    public boolean freesSpace() {
+        return !is(Flag.WRITES) || is(Flag.FREES);
+    }
+
+    /// A command that moves an element from its first key to its second waits only for the first.
+    public List<Bytes> awaitedKeys(List<Bytes> words) {
+        return (keys.equals(Keys.FIRST_TWO) ? Keys.FIRST : keys).in(words);
     }
 
     public boolean is(Flag flag) {

@@ -2,9 +2,11 @@ package io.capstan.redis.program;
 
 import io.capstan.redis.command.Command;
 import io.capstan.redis.command.CommandTable;
+import io.capstan.redis.data.ChannelCommands;
 import io.capstan.redis.data.ExpiryCommands;
 import io.capstan.redis.data.KeyCommands;
 import io.capstan.redis.data.ObjectCommands;
+import io.capstan.redis.data.SessionSteps;
 import io.capstan.redis.data.hash.HashCommands;
 import io.capstan.redis.data.list.ListCommands;
 import io.capstan.redis.data.set.SetCommands;
@@ -37,6 +39,8 @@ public final class AllCommands {
         groups.put("objects", ObjectCommands.all());
         groups.put("expiry", ExpiryCommands.all());
         groups.put("scripts", ScriptCommands.all());
+        groups.put("publish and subscribe", ChannelCommands.all());
+        groups.put("connection", SessionSteps.all());
         return new CommandTable(groups);
     }
 }

@@ -27,6 +27,16 @@ public sealed interface Answer {
         }
     }
 
+    /// The reply to a unit of one command.
+    default Bytes reply() {
+        return switch (this) {
+            case Replies(List<Bytes> replies) -> replies.getFirst();
+            case Waits waits -> waits.timeoutReply();
+            case Failed(Bytes error) -> error;
+            case Aborted _ -> throw new IllegalStateException("only a transaction is aborted");
+        };
+    }
+
     default void write(WireWriter out) {
         switch (this) {
             case Replies(List<Bytes> replies) -> Unit.writeAll(replies, out.u8(0));

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.program.ProgramRows;
 import io.capstan.kernel.program.ShardProgram;
 import io.capstan.redis.command.BudgetExceeded;
@@ -44,6 +45,13 @@ public final class DatabaseProgram implements ShardProgram {
 
     public static ProgramCall call(Bytes arguments) {
         return new ProgramCall(KIND, RowKeys.ALL, arguments);
+    }
+
+    /// The call that makes room in a memory table, given the rows that were used longest ago.
+    public static ProgramCall evicting(List<Bytes> victims) {
+        WireWriter out = new WireWriter().u8(EVICT);
+        victims.forEach(out::bytes);
+        return call(out.take());
     }
 
     @Override

@@ -40,6 +40,13 @@ public final class Glob {
         return inPattern == pattern.length();
     }
 
+    /// What all matching texts begin with.
+    public static Bytes prefixOf(Bytes pattern) {
+        int length = 0;
+        while (length < pattern.length() && "*?[\\".indexOf(pattern.at(length)) < 0) length++;
+        return pattern.slice(0, length);
+    }
+
     /// The position after the element that begins `at`; negated if it does not match the byte.
     private static int step(Bytes pattern, int at, byte wanted) {
         byte first = pattern.at(at);

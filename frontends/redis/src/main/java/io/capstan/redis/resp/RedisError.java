@@ -37,6 +37,11 @@ public final class RedisError extends RuntimeException {
         return new RedisError("WRONGTYPE Operation against a key holding the wrong kind of value");
     }
 
+    public static RedisError noMemory() {
+        return new RedisError(
+                "TRYAGAIN the node has no memory left for large requests; retry later");
+    }
+
     public static RedisError arity(String command) {
         return of("wrong number of arguments for '" + command + "' command");
     }

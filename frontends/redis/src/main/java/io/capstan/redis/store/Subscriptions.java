@@ -27,12 +27,13 @@ public final class Subscriptions {
         this.storage = storage;
     }
 
-    /// Renews the lease. False if the listener had none; then its entries are gone.
+    /// Renews the lease. False if it had ended; then the listener must set its entries again.
     public boolean renew(long listener) {
         for (Item lease : under(LEASES))
             if (!isLive(lease) && clear(lease.key().longAt(1))) tree.remove(lease.key());
         Bytes until = Bytes.ofLong(storage.nowMillis() + LEASE_MILLIS);
-        return tree.put(LEASES.concat(Bytes.ofLong(listener)), until) != null;
+        Bytes old = tree.put(LEASES.concat(Bytes.ofLong(listener)), until);
+        return old != null && old.longAt(0) > storage.nowMillis();
     }
 
     private boolean clear(long listener) {

@@ -1,0 +1,186 @@
+package io.capstan.redis.cluster;
+
+import io.capstan.client.Promise;
+import io.capstan.client.RequestFailure;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.ErrorCategory;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Result;
+import io.capstan.redis.program.Answer;
+import io.capstan.redis.program.Output;
+import io.capstan.redis.program.Unit;
+import io.capstan.redis.resp.RedisError;
+import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.ReplyReader;
+import io.capstan.redis.store.Database;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.access.Users;
+import io.capstan.serving.session.User;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Sends the submissions that arrive in one turn of the loop as one [Batch] for each mode. They
+/// then share the way to the leader, the entry of the log, and the rows that they change.
+///
+/// Invariant: a unit is sent again only if it has certainly not run.
+public final class Batcher {
+    private record Waiting(Submission submission, Promise<List<Answer>> answers) {}
+
+    /// The submissions of one mode.
+    private final class Lane {
+        private List<Waiting> waiting = new ArrayList<>();
+        private int units;
+        private int bytes;
+
+        void add(Waiting next) {
+            int nextBytes = next.submission.bytes();
+            if (units + next.submission.units().size() > Submission.MAX_UNITS
+                    || bytes + nextBytes > Submission.MAX_BYTES) flush();
+            if (waiting.isEmpty()) node.loop().execute(this::flush);
+            waiting.add(next);
+            units += next.submission.units().size();
+            bytes += nextBytes;
+        }
+
+        private void flush() {
+            List<Waiting> batch = waiting;
+            if (batch.isEmpty()) return;
+            waiting = new ArrayList<>();
+            units = bytes = 0;
+            send(batch);
+        }
+    }
+
+    private final GatewayNode node;
+    private final DatabaseTable table;
+    private final Map<Database.Mode, Lane> lanes = new TreeMap<>();
+
+    Batcher(GatewayNode node, DatabaseTable table) {
+        this.node = node;
+        this.table = table;
+    }
+
+    /// Gives the answers to the first units, at least one. The others have not run. It never fails,
+    /// and never ends before the call has returned.
+    public Promise<List<Answer>> submit(Submission submission) {
+        Waiting waiting = new Waiting(submission, new Promise<>());
+        add(waiting);
+        return waiting.answers;
+    }
+
+    /// Runs one command that does not block, for the gateway itself. It fails with a [RedisError].
+    public Promise<Reply> call(User user, Database.Mode mode, List<Bytes> words) {
+        return submit(new Submission(user, mode, true, List.of(Unit.of(words, false))))
+                .map(answers -> {
+                    Reply reply = ReplyReader.decode(answers.getFirst().reply());
+                    if (reply instanceof Reply.Failure(String text)) throw new RedisError(text);
+                    return reply;
+                });
+    }
+
+    /// The submissions of a user who has logged in go alone, because rate limits count requests.
+    private void add(Waiting waiting) {
+        if (waiting.submission.user().equals(Users.ANYONE))
+            lanes.computeIfAbsent(waiting.submission.mode(), _ -> new Lane()).add(waiting);
+        else send(List.of(waiting));
+    }
+
+    private void send(List<Waiting> batch) {
+        table.ensure().whenDone(entry -> run(entry, batch), why -> failed(batch, why, false));
+    }
+
+    private void run(TableEntry entry, List<Waiting> batch) {
+        List<Unit> units = new ArrayList<>();
+        boolean freesSpace = true;
+        for (Waiting each : batch) {
+            units.addAll(each.submission.units());
+            freesSpace &= each.submission.freesSpace();
+        }
+        Submission first = batch.getFirst().submission;
+        table.run(entry, first.user(), first.mode(), freesSpace, units)
+                .whenDone(
+                        done -> answered(batch, done),
+                        why -> failed(batch, why, first.mode() == Database.Mode.COMMAND));
+    }
+
+    private void answered(List<Waiting> batch, Outcome.Done done) {
+        if (!(done.result() instanceof Result.ProgramOutput(Bytes output))) {
+            fail(batch, Errors.of(done, true));
+            return;
+        }
+        switch (Output.decode(output)) {
+            case Output.Answered(List<Answer> answers) -> distribute(batch, answers);
+            case Output.Rejected(int unit, Answer answer) -> reject(batch, unit, answer);
+            case Output.NeedsCommand _ -> {
+                for (Waiting each : batch)
+                    add(new Waiting(each.submission.asCommand(), each.answers));
+            }
+        }
+    }
+
+    private void distribute(List<Waiting> batch, List<Answer> answers) {
+        int first = 0;
+        for (Waiting each : batch) {
+            int end = first + each.submission.units().size();
+            if (first >= answers.size()) add(each);
+            else complete(each, answers.subList(first, Math.min(end, answers.size())));
+            first = end;
+        }
+    }
+
+    private void reject(List<Waiting> batch, int unit, Answer answer) {
+        int before = unit;
+        for (Waiting each : batch) {
+            int units = each.submission.units().size();
+            if (before == 0) complete(each, List.of(answer));
+            else if (before < 0 || before >= units) add(each);
+            else add(new Waiting(each.submission.first(before), each.answers));
+            before -= units;
+        }
+    }
+
+    private void failed(List<Waiting> batch, RuntimeException why, boolean mayHaveWritten) {
+        if (!(why instanceof RequestFailure failure)) {
+            node.loop().reportDefect(why);
+            fail(batch, Errors.unknown("an internal error is in the log of the node"));
+        } else if (mayConcernOneUnit(failure) && batch.size() > 1) {
+            for (Waiting each : batch) send(List.of(each));
+        } else if (mayConcernOneUnit(failure) && batch.getFirst().submission.units().size() > 1) {
+            send(
+                    List.of(
+                            new Waiting(
+                                    batch.getFirst().submission.first(1),
+                                    batch.getFirst().answers)));
+        } else {
+            fail(batch, Errors.of(failure.outcome(), mayHaveWritten));
+        }
+    }
+
+    private static boolean mayConcernOneUnit(RequestFailure failure) {
+        return failure.outcome() instanceof Outcome.Refused(ErrorCode code, _)
+                && (code.category() == ErrorCategory.TOO_LARGE
+                        || code.category() == ErrorCategory.NO_SPACE
+                        || code == ErrorCode.MALFORMED);
+    }
+
+    private void fail(List<Waiting> batch, Reply.Failure error) {
+        Answer failed = Answer.Failed.of(error);
+        for (Waiting each : batch)
+            complete(each, Collections.nCopies(each.submission.units().size(), failed));
+    }
+
+    /// The other clients must get their answers whatever one session throws.
+    private void complete(Waiting waiting, List<Answer> answers) {
+        try {
+            waiting.answers.complete(answers);
+        } catch (RuntimeException defect) {
+            node.loop().reportDefect(defect);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.capstan.redis.cluster;
+
+import io.capstan.serving.GatewayNode;
+
+/// All that a node has for one numbered database.
+public record DatabaseLink(
+        DatabaseTable table, Batcher batcher, EventFollower events, Waiters waiters) {
+    public static final int DATABASES = 16;
+
+    public static DatabaseLink open(GatewayNode node, int number) {
+        DatabaseTable table = new DatabaseTable(node, number);
+        DatabaseLink link =
+                new DatabaseLink(
+                        table,
+                        new Batcher(node, table),
+                        new EventFollower(node, table),
+                        new Waiters());
+        link.events.add(link.waiters);
+        return link;
+    }
+
+    public boolean exists() {
+        return table.entry().isPresent();
+    }
+}

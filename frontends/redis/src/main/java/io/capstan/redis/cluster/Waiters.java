@@ -1,0 +1,85 @@
+package io.capstan.redis.cluster;
+
+import io.capstan.core.Bytes;
+import io.capstan.redis.store.Event;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The clients of this node that wait for keys of one database, in the order of their arrival.
+///
+/// A change of a key wakes all readers of a stream, but only the first client that pops. When that
+/// one stops waiting, it [passes the turn on][#remove]. So a push costs the same however many wait.
+public final class Waiters implements EventFollower.Listener {
+    /// The turn goes to more than one, so that a long list is soon served by all.
+    private static final int SUCCESSORS = 2;
+
+    /// What a client waits for.
+    public enum Kind {
+        LIST,
+        SORTED_SET,
+        STREAM
+    }
+
+    /// A client that waits.
+    public interface Waiter {
+        Kind kind();
+
+        List<Bytes> keys();
+
+        /// Makes sure that an attempt begins after this call. False if that was due already.
+        boolean wake();
+    }
+
+    private record Wanted(Bytes key, Kind kind) {}
+
+    private final Map<Wanted, Set<Waiter>> queues = new LinkedHashMap<>();
+
+    /// Call it before the first attempt, so that no event can fall between that and the wait.
+    public void add(Waiter waiter) {
+        for (Bytes key : waiter.keys())
+            queues.computeIfAbsent(new Wanted(key, waiter.kind()), _ -> new LinkedHashSet<>())
+                    .add(waiter);
+    }
+
+    /// `hadTurn`: it was woken, and has not found its keys empty since.
+    public void remove(Waiter waiter, boolean hadTurn) {
+        for (Bytes key : waiter.keys()) {
+            Wanted wanted = new Wanted(key, waiter.kind());
+            Set<Waiter> queue = queues.get(wanted);
+            if (queue == null || !queue.remove(waiter)) continue;
+            if (queue.isEmpty()) queues.remove(wanted);
+            else if (hadTurn && waiter.kind() != Kind.STREAM) wake(queue, SUCCESSORS);
+        }
+    }
+
+    @Override
+    public boolean needsEvents() {
+        return !queues.isEmpty();
+    }
+
+    @Override
+    public void received(Event event) {
+        if (event.isMessage() || queues.isEmpty()) return;
+        if (event.name().equals(Event.ALL_KEYS)) eventsWereLost();
+        for (Kind kind : Kind.values()) {
+            Set<Waiter> queue = queues.get(new Wanted(event.name(), kind));
+            if (queue != null) wake(queue, kind == Kind.STREAM ? queue.size() : 1);
+        }
+    }
+
+    @Override
+    public void eventsWereLost() {
+        for (Set<Waiter> queue : queues.values()) wake(queue, queue.size());
+    }
+
+    private static void wake(Set<Waiter> queue, int count) {
+        int left = count;
+        for (Iterator<Waiter> rest = queue.iterator(); left > 0 && rest.hasNext(); )
+            if (rest.next().wake()) left--;
+    }
+}

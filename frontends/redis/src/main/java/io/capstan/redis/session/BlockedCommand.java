@@ -1,0 +1,175 @@
+package io.capstan.redis.session;
+
+import io.capstan.client.Promise;
+import io.capstan.core.Bytes;
+import io.capstan.redis.cluster.DatabaseLink;
+import io.capstan.redis.cluster.Errors;
+import io.capstan.redis.cluster.Submission;
+import io.capstan.redis.cluster.Waiters;
+import io.capstan.redis.command.Call;
+import io.capstan.redis.command.Command;
+import io.capstan.redis.program.Answer;
+import io.capstan.redis.program.Unit;
+import io.capstan.redis.resp.RedisError;
+import io.capstan.redis.resp.Reply;
+import io.capstan.redis.store.Database;
+import io.capstan.serving.cluster.GatewayLoop;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+
+/// A command such as `BLPOP`, from its first attempt to its reply. Each attempt is an ordinary
+/// command that finds something or asks for an event. So the shard never pops for a client on its
+/// own, and a failover loses no waiter.
+///
+/// Invariant: the wait ends only between attempts, so a timeout never hides a pop.
+final class BlockedCommand implements Waiters.Waiter {
+    /// A memory table can lose the wish for an event, and a restore can bring elements without one.
+    private static final Duration RECHECK = Duration.ofSeconds(5);
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    /// A longer wait has no timer.
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
+
+    private final Client client;
+    private final GatewayLoop loop;
+    private final DatabaseLink database;
+    private final Command command;
+    private final List<Bytes> keys;
+    private final Promise<Bytes> reply = new Promise<>();
+    private List<Bytes> words;
+
+    /// Null before the first attempt has found nothing.
+    private @Nullable Bytes timeoutReply;
+
+    /// The reply, once the wait should end.
+    private @Nullable Bytes lastReply;
+
+    private Runnable cancelTimeout = () -> {};
+    private Runnable cancelRecheck = () -> {};
+    private boolean isAttempting;
+    private boolean isWoken;
+    private boolean hasTurn;
+    private boolean isOver;
+
+    BlockedCommand(Client client, Command command, List<Bytes> words) {
+        this.client = client;
+        this.command = command;
+        this.words = words;
+        loop = client.shared.node.loop();
+        database = client.database;
+        keys = command.awaitedKeys(words);
+    }
+
+    /// Gives the encoded reply; an empty one for a client that has left.
+    Promise<Bytes> run() {
+        database.waiters().add(this);
+        attempt(command.is(Command.Flag.WRITES) ? Database.Mode.COMMAND : client.readMode());
+        return reply;
+    }
+
+    @Override
+    public Waiters.Kind kind() {
+        if (!command.is(Command.Flag.CONSUMES)) return Waiters.Kind.STREAM;
+        return command.name().startsWith("bz") ? Waiters.Kind.SORTED_SET : Waiters.Kind.LIST;
+    }
+
+    @Override
+    public List<Bytes> keys() {
+        return keys;
+    }
+
+    @Override
+    public boolean wake() {
+        if (isWoken) return false;
+        isWoken = hasTurn = true;
+        if (!isAttempting) loop.execute(this::proceed);
+        return true;
+    }
+
+    /// Ends the wait with this reply, or as a timeout does.
+    void stop(@Nullable Reply with) {
+        if (lastReply != null) return;
+        lastReply = with == null ? timeoutReply : client.encode(with);
+        loop.execute(this::proceed);
+    }
+
+    private void proceed() {
+        if (isAttempting || isOver) return;
+        if (client.hasLeft()) abandon();
+        else if (lastReply != null) finish(lastReply);
+        else if (isWoken)
+            retry(command.is(Command.Flag.WRITES) ? Database.Mode.COMMAND : Database.Mode.QUERY);
+    }
+
+    private void retry(Database.Mode mode) {
+        try {
+            client.authorize(command, words);
+            attempt(mode);
+        } catch (RedisError denial) {
+            finish(client.encode(denial.reply()));
+        }
+    }
+
+    private void attempt(Database.Mode mode) {
+        cancelRecheck.run();
+        isAttempting = true;
+        isWoken = false;
+        Call.Origin origin = timeoutReply == null ? Call.Origin.CLIENT : Call.Origin.RETRY;
+        Unit unit = new Unit(origin, client.isResp3, List.of(words), List.of());
+        database.batcher()
+                .submit(new Submission(client.user(), mode, command.freesSpace(), List.of(unit)))
+                .whenDone(answers -> answered(answers.getFirst()));
+    }
+
+    private void answered(Answer answer) {
+        isAttempting = false;
+        if (answer instanceof Answer.Waits waits) {
+            beginWaiting(waits);
+            isWoken |= !database.events().followAfter(waits.position());
+            hasTurn = isWoken;
+            recheckAfter(RECHECK);
+        } else if (timeoutReply != null && Errors.has(answer.reply(), Errors.TRY_AGAIN)) {
+            isWoken = false;
+            recheckAfter(RETRY_DELAY);
+        } else if (client.hasLeft()
+                && UnsentPop.putBack(client, database, command, words, answer.reply())) {
+            abandon();
+        } else {
+            hasTurn |= timeoutReply != null;
+            finish(answer.reply());
+        }
+    }
+
+    private void beginWaiting(Answer.Waits waits) {
+        if (timeoutReply != null) return;
+        timeoutReply = waits.timeoutReply().compact();
+        words = waits.terms().words().stream().map(Bytes::compact).toList();
+        client.blocked = this;
+        long millis = waits.terms().timeoutMillis();
+        if (millis > 0 && millis < MAX_TIMEOUT.toMillis())
+            cancelTimeout = loop.schedule(Duration.ofMillis(millis), () -> stop(null));
+    }
+
+    private void recheckAfter(Duration delay) {
+        cancelRecheck = loop.schedule(delay, () -> retry(Database.Mode.QUERY));
+        proceed();
+    }
+
+    private void abandon() {
+        client.isEnding = true;
+        finish(Bytes.EMPTY);
+    }
+
+    private void finish(Bytes result) {
+        isOver = true;
+        cancelTimeout.run();
+        cancelRecheck.run();
+        client.blocked = null;
+        database.waiters().remove(this, hasTurn);
+        reply.complete(result);
+    }
+}

@@ -1,0 +1,144 @@
+package io.capstan.redis.session;
+
+import io.capstan.client.Promise;
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Privilege;
+import io.capstan.redis.cluster.DatabaseLink;
+import io.capstan.redis.command.Words;
+import io.capstan.redis.data.SessionSteps;
+import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.Texts;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// `INFO`: the fields that clients and job queues read. Capstan's metrics have the rest.
+final class Info {
+    /// The release of Redis whose commands the port follows. Clients choose their commands by it.
+    static final String REDIS_VERSION = "7.2.4";
+
+    /// Clients send `INFO` when they connect, so it leaves out a database that takes longer.
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    private Info() {}
+
+    static Reply text(String text) {
+        return new Reply.Verbatim("txt", Bytes.utf8(text));
+    }
+
+    static Promise<Reply> run(Client client, Words words) {
+        Set<String> named =
+                words.from(1).stream()
+                        .map(Texts::word)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        boolean wantsAll =
+                named.isEmpty()
+                        || !Collections.disjoint(named, List.of("all", "default", "everything"));
+        Predicate<String> isWanted =
+                section -> wantsAll || named.contains(section.toLowerCase(Locale.ROOT));
+        Promise<List<String>> keyspace =
+                isWanted.test("Keyspace") ? keyspace(client) : Promise.of(List.of());
+        return keyspace.map(lines -> {
+            Map<String, List<String>> sections = sections(client);
+            sections.put("Keyspace", lines);
+            sections.keySet().removeIf(isWanted.negate());
+            return text(
+                    sections.entrySet().stream()
+                            .map(Info::print)
+                            .collect(Collectors.joining("\r\n")));
+        });
+    }
+
+    private static String print(Map.Entry<String, List<String>> section) {
+        StringBuilder text = new StringBuilder("# " + section.getKey() + "\r\n");
+        for (String line : section.getValue())
+            if (!line.isEmpty()) text.append(line).append("\r\n");
+        return text.toString();
+    }
+
+    private static Map<String, List<String>> sections(Client client) {
+        RedisNode shared = client.shared;
+        Duration uptime = Duration.ofMillis(shared.node.loop().wallMillis() - shared.startedMillis);
+        String address = client.remote.localAddress();
+        Map<String, List<String>> sections = new LinkedHashMap<>();
+        sections.put(
+                "Server",
+                List.of(
+                        "redis_version:" + REDIS_VERSION,
+                        "server_name:capstan",
+                        "redis_mode:standalone",
+                        "arch_bits:64",
+                        "run_id:" + Bytes.ofLong(shared.runId).hex(),
+                        "tcp_port:" + address.substring(address.lastIndexOf(':') + 1),
+                        "uptime_in_seconds:" + uptime.toSeconds(),
+                        "uptime_in_days:" + uptime.toDays()));
+        sections.put(
+                "Clients",
+                List.of(
+                        "connected_clients:" + shared.clients.size(),
+                        "blocked_clients:"
+                                + shared.clients.values().stream()
+                                        .filter(each -> each.blocked != null)
+                                        .count()));
+        sections.put(
+                "Memory",
+                List.of(
+                        "maxmemory:" + Settings.maxMemory(client),
+                        "maxmemory_policy:" + Settings.evictionPolicy(client)));
+        sections.put("Persistence", List.of("loading:0"));
+        sections.put(
+                "Stats",
+                List.of(
+                        "total_connections_received:" + shared.connections,
+                        "total_commands_processed:" + shared.commandsProcessed));
+        sections.put("Replication", List.of("role:master", "connected_slaves:0"));
+        sections.put("Cluster", List.of("cluster_enabled:0"));
+        return sections;
+    }
+
+    private static Promise<List<String>> keyspace(Client client) {
+        List<DatabaseLink> readable =
+                client.shared.databases.stream()
+                        .filter(each ->
+                                each.exists()
+                                        && client.has(
+                                                Grant.on(Privilege.READ, each.table().name())))
+                        .toList();
+        return Promise.all(
+                readable,
+                database ->
+                        client.shared.within(
+                                PATIENCE,
+                                database.batcher()
+                                        .call(
+                                                client.user(),
+                                                client.readMode(),
+                                                List.of(Texts.bytes(SessionSteps.SIZES)))
+                                        .map(sizes ->
+                                                line(database, ((Reply.Array) sizes).items())),
+                                ""));
+    }
+
+    private static String line(DatabaseLink database, List<Reply> sizes) {
+        long keys = ((Reply.Int) sizes.getFirst()).value();
+        long expiring = ((Reply.Int) sizes.getLast()).value();
+        return keys == 0
+                ? ""
+                : "db"
+                        + database.table().number()
+                        + ":keys="
+                        + keys
+                        + ",expires="
+                        + expiring
+                        + ",avg_ttl=0";
+    }
+}

@@ -1,0 +1,116 @@
+package io.capstan.redis.session;
+
+import io.capstan.client.Promise;
+import io.capstan.redis.cluster.DatabaseLink;
+import io.capstan.redis.command.Command;
+import io.capstan.redis.command.CommandTable;
+import io.capstan.redis.program.AllCommands;
+import io.capstan.redis.pubsub.Channels;
+import io.capstan.redis.resp.RedisError;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.GatewaySession;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// What all sessions of a node share.
+public final class RedisNode {
+    final GatewayNode node;
+    final List<DatabaseLink> databases = new ArrayList<>();
+    final Channels channels;
+    final SortedMap<Long, Client> clients = new TreeMap<>();
+    final Settings settings = new Settings();
+    final long startedMillis;
+    final long runId;
+
+    private final Map<String, LocalCommand> local = new LinkedHashMap<>();
+    private final CommandTable commands;
+
+    long connections;
+    long commandsProcessed;
+
+    public RedisNode(GatewayNode node) {
+        this.node = node;
+        for (int number = 0; number < DatabaseLink.DATABASES; number++)
+            databases.add(DatabaseLink.open(node, number));
+        channels = new Channels(node, databases);
+        commands = allCommands();
+        for (List<LocalCommand> group : localCommands().values())
+            for (LocalCommand command : group) local.put(command.signature().name(), command);
+        startedMillis = node.loop().wallMillis();
+        runId = node.loop().randomLong();
+    }
+
+    private static Map<String, List<LocalCommand>> localCommands() {
+        Map<String, List<LocalCommand>> groups = new LinkedHashMap<>();
+        groups.put("transactions", Transaction.commands());
+        groups.put("publish and subscribe", Subscriber.commands());
+        groups.put(
+                "connection",
+                Stream.concat(ConnectionCommands.all().stream(), ClientCommands.all().stream())
+                        .toList());
+        groups.put("server", ServerCommands.all());
+        return groups;
+    }
+
+    /// The commands of the shard program and of sessions. Both carry out a few, such as `PING`.
+    public static CommandTable allCommands() {
+        Map<String, List<Command>> groups = new LinkedHashMap<>();
+        AllCommands.table()
+                .groups()
+                .forEach((name, group) -> groups.put(name, new ArrayList<>(group)));
+        localCommands()
+                .forEach((name, commands) -> {
+                    List<Command> group = groups.computeIfAbsent(name, _ -> new ArrayList<>());
+                    for (LocalCommand each : commands)
+                        if (group.stream()
+                                .noneMatch(other -> other.name().equals(each.signature().name())))
+                            group.add(each.signature());
+                });
+        return new CommandTable(groups);
+    }
+
+    public void start() {
+        channels.start();
+    }
+
+    /// Clients that wait for keys or messages are disconnected, and go to another node.
+    public void stop() {
+        for (Client client : clients.values())
+            if (client.blocked != null || client.subscriber.isActive()) client.end();
+    }
+
+    public GatewaySession open(ClientConnection connection, RemoteClient remote) {
+        Client client = new Client(this, connection, remote, ++connections);
+        clients.put(client.id, client);
+        return new RedisSession(client);
+    }
+
+    CommandTable commands() {
+        return commands;
+    }
+
+    /// Null for a command that only the shard carries out.
+    @Nullable LocalCommand local(Command command) {
+        return local.get(command.name());
+    }
+
+    /// Gives the result of `step`, or `otherwise` if it fails or takes longer than `patience`.
+    <T> Promise<T> within(Duration patience, Promise<T> step, T otherwise) {
+        Promise<T> result = new Promise<>();
+        Runnable cancel = node.loop().schedule(patience, () -> result.complete(otherwise));
+        step.always(cancel)
+                .whenDone(result::complete, RedisError.class, _ -> result.complete(otherwise));
+        return result;
+    }
+}

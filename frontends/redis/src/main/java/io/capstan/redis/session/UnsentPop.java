@@ -1,0 +1,82 @@
+package io.capstan.redis.session;
+
+import io.capstan.core.Bytes;
+import io.capstan.redis.cluster.DatabaseLink;
+import io.capstan.redis.cluster.Errors;
+import io.capstan.redis.command.Command;
+import io.capstan.redis.command.Words;
+import io.capstan.redis.resp.Numbers;
+import io.capstan.redis.resp.RedisError;
+import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.ReplyReader;
+import io.capstan.redis.resp.Texts;
+import io.capstan.redis.store.Database;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Puts back what a blocking pop has taken for a client that has left meanwhile. A failover can
+/// outlast a worker's patience, and its job would otherwise be lost.
+final class UnsentPop {
+    /// It stops trying after so many refusals.
+    private static final int MAX_ATTEMPTS = 600;
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    private UnsentPop() {}
+
+    /// False if the reply holds nothing that has left the database.
+    static boolean putBack(
+            Client client, DatabaseLink database, Command command, List<Bytes> words, Bytes reply) {
+        if (!(ReplyReader.decode(reply) instanceof Reply.Array popped)) return false;
+        List<Bytes> strings = new ArrayList<>();
+        flatten(popped, strings);
+        List<String> inverse =
+                switch (command.name()) {
+                    case "blpop" -> List.of("lpush");
+                    case "brpop" -> List.of("rpush");
+                    case "blmpop" -> List.of(side(words).equals("left") ? "lpush" : "rpush");
+                    case "bzpopmin", "bzpopmax", "bzmpop" -> List.of("zadd", "nx");
+                    default -> List.of();
+                };
+        if (inverse.isEmpty()) return false;
+        // Reversed, the elements get their old order, and each score comes before its member.
+        List<Bytes> again = new ArrayList<>(inverse.stream().map(Texts::bytes).toList());
+        again.add(1, strings.getFirst());
+        again.addAll(strings.subList(1, strings.size()).reversed());
+        send(client, database, again, MAX_ATTEMPTS);
+        return true;
+    }
+
+    private static String side(List<Bytes> words) {
+        Words given = new Words(words);
+        return given.word(3 + (int) given.integer(2));
+    }
+
+    private static void flatten(Reply reply, List<Bytes> strings) {
+        if (reply instanceof Reply.Array(List<Reply> items))
+            for (Reply item : items) flatten(item, strings);
+        else if (reply instanceof Reply.Bulk(Bytes value)) strings.add(value);
+        else if (reply instanceof Reply.Decimal(double score))
+            strings.add(Texts.bytes(Numbers.print(score)));
+    }
+
+    private static void send(
+            Client client, DatabaseLink database, List<Bytes> words, int attempts) {
+        database.batcher()
+                .call(client.user(), Database.Mode.COMMAND, words)
+                .whenDone(
+                        _ -> {},
+                        RedisError.class,
+                        error -> {
+                            if (attempts > 1 && error.reply().text().startsWith(Errors.TRY_AGAIN))
+                                client.shared
+                                        .node
+                                        .loop()
+                                        .schedule(
+                                                RETRY_DELAY,
+                                                () -> send(client, database, words, attempts - 1));
+                        });
+    }
+}
