@@ -6,6 +6,7 @@ import io.capstan.dynamo.DynamoGateway;
 import io.capstan.etcd.EtcdGateway;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.host.Host;
+import io.capstan.redis.RedisGateway;
 import io.capstan.server.listener.Listener;
 import io.capstan.server.listener.NodeLoop;
 import io.capstan.server.port.network.EventLoops;
@@ -113,8 +114,7 @@ public final class NodeGateways implements NodeService {
         shared.whenAllowed(
                 kind,
                 () -> {
-                    if (kind != GatewayKind.REDIS)
-                        startGateway(kind, Objects.requireNonNull(ports.get(kind)));
+                    startGateway(kind, Objects.requireNonNull(ports.get(kind)));
                     started.complete(true);
                 });
     }
@@ -139,9 +139,7 @@ public final class NodeGateways implements NodeService {
                     case DYNAMODB -> new DynamoGateway(node);
                     case CQL -> new CqlGateway(node);
                     case ETCD -> new EtcdGateway(node, ResidentMemory::bytes, settings.etcd());
-                    case REDIS ->
-                            throw new IllegalStateException(
-                                    "this program has no gateway for Redis");
+                    case REDIS -> new RedisGateway(node);
                 });
     }
 
