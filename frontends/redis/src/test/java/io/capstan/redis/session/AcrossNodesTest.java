@@ -1,0 +1,155 @@
+package io.capstan.redis.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.redis.SimulatedRedis;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Waits, messages and outcomes in a cluster of three nodes.
+@Tag("slow")
+class AcrossNodesTest {
+    private final SimulatedRedis redis = new SimulatedRedis(3);
+    private final SimulatedRedis.Connection producer;
+    private final int leader;
+    private final int follower;
+
+    AcrossNodesTest() {
+        redis.connect(1).run("set k 1");
+        redis.pass(2000);
+        leader = redis.leader();
+        follower = leader % 3 + 1;
+        producer = redis.connect(follower % 3 + 1);
+    }
+
+    private SimulatedRedis.Connection blocked(String command) {
+        SimulatedRedis.Connection client = redis.connect(follower).send(command);
+        redis.pass(100);
+        return client;
+    }
+
+    private String soon(SimulatedRedis.Connection client) {
+        redis.pass(300);
+        return client.socket.unread().isEmpty() ? "waits" : client.read();
+    }
+
+    @Test
+    void waitingClientsAreServedInTheirOrder() {
+        List<SimulatedRedis.Connection> clients =
+                Stream.generate(() -> blocked("blpop other q 0")).limit(4).toList();
+        producer.run("rpush q a b c");
+        assertThat(clients).map(this::soon).containsExactly("[q, a]", "[q, b]", "[q, c]", "waits");
+        producer.run("rpush q d");
+        assertThat(soon(clients.getLast())).isEqualTo("[q, d]");
+    }
+
+    @Test
+    void aClientThatMovesToAListDoesNotTakeTheTurnOfOneThatWaitsForIt() {
+        blocked("blmove from to left left 0");
+        SimulatedRedis.Connection popper = blocked("blpop to 0");
+        producer.run("rpush to a");
+        assertThat(soon(popper)).isEqualTo("[to, a]");
+    }
+
+    @Test
+    void aWaitEndsAtItsTimeoutAndThePipelineGoesOn() {
+        SimulatedRedis.Connection client = blocked("bzpopmin z 0.5").send("ping");
+        assertThat(soon(client) + soon(client) + client.read()).isEqualTo("waitsnilPONG");
+    }
+
+    @Test
+    void waitersAndSubscribersOutlastTheLeader() {
+        SimulatedRedis.Connection worker = blocked("brpop q 0");
+        SimulatedRedis.Connection reader = blocked("xread block 0 streams s $");
+        SimulatedRedis.Connection subscriber = redis.connect(follower);
+        subscriber.run("subscribe news");
+        redis.crash(leader, 60_000);
+        assertThat(producer.run("lpush q job", "xadd s 1-1 f v", "publish news up"))
+                .isEqualTo("1 | 1-1 | 1");
+        assertThat(List.of(worker.read(), reader.read(), subscriber.read()))
+                .containsExactly("[q, job]", "[[s, [[1-1, [f, v]]]]]", "[message, news, up]");
+    }
+
+    @Test
+    void aJobReturnsIfItsWorkerLeftDuringAFailover() {
+        producer.run("rpush q a b");
+        redis.crash(leader, 60_000);
+        blocked("blpop q 0").socket.close();
+        redis.pass(10_000);
+        assertThat(producer.run("lrange q 0 -1")).isEqualTo("[a, b]");
+    }
+
+    @Test
+    void aWriteWithoutAMajorityIsUnknownAndOnlyReadonlyReadsGoOn() {
+        SimulatedRedis.Connection client = redis.connect(leader);
+        for (int place = 1; place <= 3; place++) if (place != leader) redis.crash(place, 80_000);
+        assertThat(client.run("incr n")).startsWith("-UNKNOWN ");
+        assertThat(client.run("get k")).startsWith("-TRYAGAIN ");
+        assertThat(client.run("readonly", "get k")).isEqualTo("OK | 1");
+    }
+
+    @Test
+    void aSubscriberGetsExactlyTheMessagesOfItsTime() {
+        blocked("subscribe other");
+        SimulatedRedis.Connection subscriber = redis.connect(follower);
+        assertThat(producer.run("publish news early")).isEqualTo("0");
+        assertThat(subscriber.run("psubscribe n*")).isEqualTo("[psubscribe, n*, 1]");
+        assertThat(subscriber.run("get k")).startsWith("-ERR Can't execute 'get'");
+        assertThat(
+                        producer.run(
+                                "eval \"return redis.call('publish', 'news', 'now')\" 0",
+                                "pubsub numpat"))
+                .isEqualTo("1 | 1");
+        assertThat(subscriber.run("punsubscribe", "ping") + subscriber.read())
+                .isEqualTo("[pmessage, n*, news, now] | [punsubscribe, n*, 0]PONG");
+        assertThat(producer.run("publish news late")).isEqualTo("0");
+    }
+
+    @Test
+    void messagesComeFromADatabaseThatIsNewerThanTheSubscription() {
+        SimulatedRedis.Connection subscriber = redis.connect(follower);
+        subscriber.run("subscribe news");
+        producer.run("select 5", "publish news first");
+        assertThat(subscriber.read()).isEqualTo("[message, news, first]");
+    }
+
+    @Test
+    void theSubscribersOfADeadNodeStopCounting() {
+        redis.connect(follower).run("subscribe news");
+        redis.pass(45_000);
+        assertThat(producer.run("pubsub numsub news")).isEqualTo("[news, 1]");
+        redis.crash(follower, 80_000);
+        redis.pass(31_000);
+        assertThat(producer.run("pubsub numsub news")).isEqualTo("[news, 0]");
+    }
+
+    @Test
+    void anExpiryIsAnnouncedWithoutARead() {
+        SimulatedRedis.Connection subscriber = redis.connect(follower);
+        subscriber.run("subscribe __keyevent@0__:expired");
+        assertThat(
+                        producer.run(
+                                "config set notify-keyspace-events Egx",
+                                "set s 1 px 500",
+                                "config get notify-*"))
+                .isEqualTo("OK | OK | [notify-keyspace-events, gxE]");
+        assertThat(subscriber.read()).isEqualTo("[message, __keyevent@0__:expired, s]");
+    }
+
+    @Test
+    void aSubscriberThatNeverReadsIsDisconnected() {
+        SimulatedRedis.Connection deaf = redis.connect(follower);
+        deaf.run("subscribe news");
+        deaf.socket.setReading(false);
+        for (int i = 0; i < 36; i++) {
+            producer.sendWords("publish", "news", "x".repeat(1 << 20));
+            producer.read();
+        }
+        redis.pass(1000);
+        assertThat(producer.run("publish news more")).isEqualTo("0");
+    }
+}

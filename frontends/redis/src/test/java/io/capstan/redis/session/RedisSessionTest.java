@@ -1,0 +1,166 @@
+package io.capstan.redis.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.redis.SimulatedRedis;
+import io.capstan.redis.data.ChannelCommands;
+import io.capstan.redis.data.SessionSteps;
+import io.capstan.redis.resp.RespWriter;
+import io.capstan.redis.resp.Texts;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Framing, pipelines and transactions.
+class RedisSessionTest {
+    private final SimulatedRedis redis = new SimulatedRedis(1);
+    private final SimulatedRedis.Connection client = redis.connect(1);
+
+    @Test
+    void aRequestMayBeCutAtEveryByte() {
+        String requests =
+                "*0\r\n\r\n*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$4\r\na\r\nb\r\nappend k \"\\x41 c\"\n*2\r\n$3\r\nget\r\n$1\r\nk\r\n";
+        for (char next : requests.toCharArray())
+            client.socket.send(Texts.bytes(String.valueOf(next)));
+        assertThat(List.of(client.read(), client.read(), client.read()))
+                .containsExactly("OK", "7", "a\r\nbA c");
+    }
+
+    @Test
+    void aMalformedRequestEndsTheConnectionAfterTheEarlierReplies() {
+        for (String bad :
+                List.of(
+                        "*x",
+                        "*1\r\n$-5",
+                        "*1\r\n:1",
+                        "*1\r\n$1\r\nabc",
+                        "*1\r\n$600000000",
+                        "get \"k",
+                        "x".repeat(70_000))) {
+            SimulatedRedis.Connection other = redis.connect(1).send("incr n", bad, "del n");
+            assertThat(other.read()).matches("\\d");
+            assertThat(other.read()).startsWith("-ERR Protocol error: ");
+            assertThat(other.read()).isEqualTo("closed");
+        }
+        assertThat(client.run("get n")).isEqualTo("7");
+    }
+
+    @Test
+    void aBrowsersPostRunsNoCommand() {
+        client.send("POST / HTTP/1.1", "Host: localhost", "", "set k 1");
+        assertThat(client.read() + client.read()).endsWith("closed");
+        assertThat(redis.connect(1).run("get k")).isEqualTo("nil");
+    }
+
+    @Test
+    void anOversizedRequestIsRefusedAndTheNextOneServed() {
+        client.sendWords("set", "k", "x".repeat(RespWriter.MAX_MESSAGE_BYTES));
+        client.sendWords("set", "k", "x".repeat(4_000_000));
+        assertThat(client.read() + " | " + client.read())
+                .isEqualTo("-ERR a command has at most 4128768 bytes | OK");
+        assertThat(client.run("get k")).hasSize(4_000_000);
+    }
+
+    @Test
+    void aReplyThatIsTooLongFailsAloneAndChangesNothing() {
+        for (int i = 0; i < 3; i++) client.sendWords("rpush", "l", "x".repeat(1_500_000));
+        for (int i = 0; i < 3; i++) client.read();
+        assertThat(client.run("incr n", "lpop l 3", "incr n", "llen l"))
+                .matches("1 \\| -ERR the command changed nothing.* \\| 2 \\| 3");
+    }
+
+    @Test
+    void anEndlessScriptFailsAloneAndChangesNothing() {
+        SimulatedRedis.Connection other = redis.connect(1);
+        client.run("set n 0");
+        other.send("incr n");
+        assertThat(
+                        client.run(
+                                "incr m",
+                                "eval \"redis.call('incr', 'n') while true do end\" 0",
+                                "incr m"))
+                .matches("1 \\| -ERR .* \\| 2");
+        assertThat(other.read() + client.run("get n")).isEqualTo("11");
+    }
+
+    @Test
+    void aLongPipelineKeepsItsOrderAcrossDatabasesAndErrors() {
+        assertThat(
+                        client.run(
+                                "set a 1",
+                                "select 1",
+                                "get a",
+                                "nope",
+                                "set a 2",
+                                "select 0",
+                                "get a",
+                                "ping"))
+                .isEqualTo(
+                        "OK | OK | nil | -ERR unknown command 'nope', with args beginning with:  | OK | OK | 1 | PONG");
+        assertThat(client.run(Collections.nCopies(1000, "incr n").toArray(String[]::new)))
+                .isEqualTo(
+                        IntStream.rangeClosed(1, 1000)
+                                .mapToObj(Integer::toString)
+                                .collect(Collectors.joining(" | ")));
+        assertThat(client.run("flushall", "dbsize", "select 1", "dbsize"))
+                .isEqualTo("OK | 0 | OK | 0");
+    }
+
+    @Test
+    void aTransactionGoesOnAfterAFailingCommandButNotAfterARefusedOne() {
+        assertThat(
+                        client.run(
+                                "multi",
+                                "set k a",
+                                "incr k",
+                                "echo hi",
+                                "blpop l 0",
+                                "get k",
+                                "exec"))
+                .endsWith("[OK, -ERR value is not an integer or out of range, hi, nil, a]");
+        assertThat(client.run("multi", "del k", "get", "exec", "get k"))
+                .matches(".*-EXECABORT.* \\| a");
+        assertThat(client.run("multi", "select 2", "del k", "exec", "get k"))
+                .matches(".*-EXECABORT.* \\| a");
+    }
+
+    @Test
+    void aWatchedKeyThatAnotherClientChangesStopsTheTransaction() {
+        client.run("watch k");
+        redis.connect(1).run("set k theirs");
+        assertThat(client.run("multi", "set k mine", "exec", "get k")).endsWith("nil | theirs");
+        assertThat(client.run("watch k", "multi", "set k mine", "exec")).endsWith("[OK]");
+    }
+
+    @Test
+    void helloChoosesTheTypesOfReplies() {
+        assertThat(client.run("hset h f v", "hgetall h")).isEqualTo("1 | [f, v]");
+        assertThat(client.run("hello 3 setname me", "hgetall h", "client getname"))
+                .contains("proto, 3")
+                .endsWith("{f, v} | me");
+        assertThat(client.run("hello 4")).startsWith("-NOPROTO");
+    }
+
+    @Test
+    void clientsCannotSendTheGatewaysOwnCommands() {
+        assertThat(client.run(ChannelCommands.LISTEN + " 1")).startsWith("-ERR unknown command");
+        assertThat(client.run("eval \"return redis.call('" + SessionSteps.SIZES + "')\" 0"))
+                .startsWith("-ERR Unknown");
+    }
+
+    @Test
+    void infoTellsWhatJobQueuesAskFor() {
+        client.run("set a 1", "set b 1 ex 100");
+        assertThat(client.run("info"))
+                .contains(
+                        "redis_version:7.2.",
+                        "maxmemory_policy:noeviction",
+                        "db0:keys=2,expires=1");
+        assertThat(client.run("config get maxmemory-p*", "config set dir /"))
+                .startsWith("[maxmemory-policy, noeviction] | -ERR");
+    }
+}

@@ -1,0 +1,145 @@
+package io.capstan.redis.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.redis.TestDatabase;
+import io.capstan.redis.command.Call;
+import io.capstan.redis.data.SessionSteps;
+import io.capstan.redis.program.Answer;
+import io.capstan.redis.program.Batch;
+import io.capstan.redis.program.DatabaseProgram;
+import io.capstan.redis.program.Output;
+import io.capstan.redis.program.Unit;
+import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.ReplyReader;
+import io.capstan.redis.resp.Texts;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// What holds for the keys of all types: their removal, `WATCH`, scans and eviction.
+class DatabaseTest {
+    private final TestDatabase db = new TestDatabase();
+
+    private void fill(String key, int elements) {
+        db.run("rpush " + key + (" " + "x".repeat(100)).repeat(elements));
+    }
+
+    private void settle() {
+        for (int round = 0; round < 20; round++) db.shard.advance(10_000);
+    }
+
+    private Unit.Watch watch(String key) {
+        Unit unit = Unit.of(List.of(Texts.bytes(SessionSteps.WATCH), Texts.bytes(key)), false);
+        Reply versions = ReplyReader.decode(db.answer(unit).reply());
+        return new Unit.Watch(
+                Texts.bytes(key),
+                ((Reply.Int) ((Reply.Array) versions).items().getFirst()).value());
+    }
+
+    private boolean commits(Unit.Watch watch) {
+        return db.answer(new Unit(Call.Origin.TRANSACTION, false, List.of(), List.of(watch)))
+                instanceof Answer.Replies;
+    }
+
+    @Test
+    void noWayOfRemovingACollectionLeavesRows() {
+        for (String removal :
+                List.of("del a", "pexpire a 5", "flushdb", "set a 1 px 5", "ltrim a 1 0")) {
+            fill("a", 20_000);
+            db.run(removal);
+            settle();
+            assertThat(db.shard.rows().keySet()).as(removal).containsExactly(RowKeys.STATE);
+            assertThat(db.run("dbsize")).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void keysExpireWithoutBeingRead() {
+        for (int i = 0; i < 5_000; i++) db.run("set k" + i + " v px " + (1 + i));
+        db.run("pexpire k0 1000000");
+        settle();
+        assertThat(db.run("dbsize") + db.run("keys *")).isEqualTo("1[k0]");
+    }
+
+    @Test
+    void aRenamedKeyKeepsItsExpiryAndReplacesAnother() {
+        fill("a", 500);
+        fill("b", 700);
+        db.run("expire a 100");
+        db.run("expire b 5");
+        db.run("rename a b");
+        db.shard.advance(10_000);
+        assertThat(List.of(db.run("llen b"), db.run("ttl b"), db.run("dbsize")))
+                .containsExactly("500", "90", "1");
+        settle();
+        assertThat(db.shard.rows().keySet()).containsExactly(RowKeys.STATE);
+    }
+
+    @Test
+    void aKeyThatWasCreatedAndDeletedCountsAsChanged() {
+        Unit.Watch watch = watch("k");
+        assertThat(db.run("exists k") + db.run("dbsize") + db.run("keys *")).isEqualTo("00[]");
+        db.run("set other 1");
+        db.run("del other k");
+        assertThat(commits(watch)).isTrue();
+        db.run("set k 1");
+        db.run("del k");
+        watch("k");
+        assertThat(commits(watch)).isFalse();
+    }
+
+    @Test
+    void anExpiryChangesAWatchedKey() {
+        db.run("set k 1 px 50");
+        Unit.Watch watch = watch("k");
+        db.shard.advance(50);
+        assertThat(commits(watch)).isFalse();
+    }
+
+    @Test
+    void aScanReturnsEachLastingKeyOnceWhileOthersComeAndGo() {
+        for (int i = 0; i < 500; i++) db.run("set k" + i + " v");
+        List<String> seen = new ArrayList<>();
+        String cursor = "0";
+        do {
+            List<Reply> page = ((Reply.Array) db.call("scan", cursor, "match", "k*")).items();
+            cursor = TestDatabase.print(page.getFirst());
+            ((Reply.Array) page.getLast())
+                    .items()
+                    .forEach(key -> seen.add(TestDatabase.print(key)));
+            db.run("set other" + cursor + " v");
+        } while (!cursor.equals("0"));
+        assertThat(seen).hasSize(500).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void evictionTakesWholeKeysAndSparesOneWhosePagesAreOld() {
+        fill("cold", 500);
+        List<Bytes> ofCold = List.copyOf(db.shard.rows().keySet());
+        fill("hot", 500);
+        List<Bytes> victims = new ArrayList<>(db.shard.rows().keySet());
+        victims.removeIf(row -> !ofCold.contains(row) && row.utf8().endsWith("hot"));
+        db.shard.command(DatabaseProgram.evicting(victims));
+        assertThat(db.run("keys *") + db.run("llen hot")).isEqualTo("[hot]500");
+        db.run("del hot");
+        assertThat(db.shard.rows().keySet()).containsExactly(RowKeys.STATE);
+    }
+
+    @Test
+    void aCommandThatIsTooLargeForAMemoryTableChangesNothing() {
+        fill("a", 500);
+        Unit copy = Unit.of(Stream.of("copy", "a", "b").map(Texts::bytes).toList(), false);
+        Output output =
+                Output.decode(
+                        db.shard.command(
+                                new Batch(Database.Mode.COMMAND, false, 0, 20_000, List.of(copy))
+                                        .call()));
+        assertThat(((Output.Rejected) output).answer().reply().utf8()).startsWith("-OOM");
+        assertThat(db.run("keys *")).isEqualTo("[a]");
+    }
+}
