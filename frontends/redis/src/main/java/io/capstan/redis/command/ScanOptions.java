@@ -22,7 +22,7 @@ public final class ScanOptions {
     private final long cursor;
     private long count = 10;
     private @Nullable Bytes pattern;
-    private @Nullable String type;
+    private @Nullable Type type;
     private boolean hasValues = true;
 
     /// The cursor is the word at `at`.
@@ -33,12 +33,18 @@ public final class ScanOptions {
             String option = call.word(i);
             if (option.equals("count")) count = call.integer(++i);
             else if (option.equals("match")) pattern = call.get(++i);
-            else if (option.equals("type") && call.name().equals("scan")) type = call.word(++i);
+            else if (option.equals("type") && call.name().equals("scan")) type = typeAt(call, ++i);
             else if (option.equals("novalues") && call.name().equals("hscan")) hasValues = false;
             else if (option.equals("noscores") && call.name().equals("zscan")) hasValues = false;
             else throw RedisError.syntax();
             if (count < 1) throw RedisError.syntax();
         }
+    }
+
+    private static Type typeAt(Words words, int at) {
+        for (Type type : Type.values())
+            if (type != Type.NONE && type.word().equals(words.word(at))) return type;
+        throw RedisError.of("unknown type name '" + Texts.quoted(words.get(at)) + "'");
     }
 
     public static long cursor(Words words, int at) {
@@ -78,7 +84,7 @@ public final class ScanOptions {
     }
 
     public boolean matches(Type other) {
-        return type == null || type.equals(other.word());
+        return type == null || type == other;
     }
 
     public static Reply page(long nextCursor, List<Reply> items) {

@@ -48,7 +48,7 @@ public final class ExpiryCommands {
     /// A time that has passed deletes the key.
     public static void expireAt(Database database, Value value, long atMillis) {
         if (atMillis <= database.nowMillis()) {
-            database.delete(value.key());
+            database.expire(value.key());
             return;
         }
         value.setExpiry(atMillis);

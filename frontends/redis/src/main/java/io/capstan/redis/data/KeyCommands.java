@@ -82,6 +82,7 @@ public final class KeyCommands {
         copy.setHeader(source.header());
         copy.setExpiry(source.expiresAtMillis());
         for (Item item : source.tree().items(0, source.tree().size())) copy.tree().append(item);
+        database.displace(copy.key());
         database.save(copy);
         database.notifications().send(Notifications.GENERIC, "copy_to", copy.key());
         return Reply.of(1);

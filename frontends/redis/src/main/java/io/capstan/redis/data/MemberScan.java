@@ -24,6 +24,8 @@ public final class MemberScan {
 
     private MemberScan() {}
 
+    /// Answers with the page at the cursor, or with all members.
+    ///
     /// @param whole gives the members in their order and with printed values; null if they are many
     /// @param printer prints a stored value; null for a set
     public static Reply run(

@@ -58,9 +58,13 @@ public final class Numbers {
         return value == 0 && new BigDecimal(text).signum() != 0 ? Double.NaN : finite(value);
     }
 
-    /// [#decimal] for the bounds of scores and the weights of `SORT`, where an empty text is 0.
-    public static double lenientDecimal(Bytes bytes) {
-        return bytes.isEmpty() ? 0 : decimal(bytes);
+    /// [#decimal] for a range of scores, which also takes an empty text as 0, and rounds a number
+    /// that is too large or too small.
+    public static double bound(Bytes bytes) {
+        double value = bytes.isEmpty() ? 0 : decimal(bytes);
+        if (!Double.isNaN(value) || bytes.length() > MAX_DECIMAL_BYTES) return value;
+        String text = Texts.of(bytes);
+        return DECIMAL.matcher(text).matches() ? Double.parseDouble(text) : value;
     }
 
     private static double finite(double value) {

@@ -183,9 +183,24 @@ public final class Database {
         return value != null;
     }
 
+    /// Deletes a key that a command gives an expiry in the past.
+    public void expire(Bytes key) {
+        Value value = find(key);
+        if (value != null) remove(value, Notifications.EXPIRED, "expired");
+    }
+
+    /// Deletes a key, unannounced, that is about to get another key's value.
+    public void displace(Bytes key) {
+        Value value = find(key);
+        if (value == null) return;
+        unlink(value);
+        value.discard();
+    }
+
     /// Gives a value another name. It keeps its pages and its expiry.
     public void rename(Value value, Bytes key) {
         requireFits(key);
+        displace(key);
         unlink(value);
         value.key = key;
         save(value);

@@ -107,7 +107,7 @@ public final class SortCommands {
             Bytes text = options.by == null ? element : options.by.lookUp(database, element);
             database.spend(
                     ELEMENT_UNITS + (element.length() + (text == null ? 0 : text.length())) / 32);
-            double number = options.isAlpha || text == null ? 0 : Numbers.lenientDecimal(text);
+            double number = options.isAlpha || text == null ? 0 : Numbers.decimal(text);
             if (Double.isNaN(number))
                 throw RedisError.of("One or more scores can't be converted into double");
             weighted.add(new Weighted(element, text, number + 0.0));

@@ -96,8 +96,7 @@ final class StreamValue {
     boolean hasGapFrom(StreamId id) {
         return !maxDeletedId.equals(StreamId.MIN)
                 && !id.isAfter(maxDeletedId)
-                && entries.size() > 0
-                && !firstId().isAfter(maxDeletedId);
+                && entries.size() > 0;
     }
 
     /// How many entries were ever added up to this id, or [#UNKNOWN].
@@ -106,7 +105,8 @@ final class StreamValue {
         if (id.isAfter(lastId)) return UNKNOWN;
         long length = entries.size();
         if (length == 0 || id.equals(lastId)) return entriesAdded;
-        if (hasGapFrom(StreamId.MIN) || id.isAfter(firstId())) return UNKNOWN;
+        if (!id.equals(StreamId.MIN) && maxDeletedId.isAfter(id)) return UNKNOWN;
+        if (hasGapFrom(firstId()) || id.isAfter(firstId())) return UNKNOWN;
         return entriesAdded - length + (id.equals(firstId()) ? 1 : 0);
     }
 

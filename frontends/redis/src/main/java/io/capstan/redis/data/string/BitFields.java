@@ -98,7 +98,8 @@ final class BitFields {
         if (end > 0 && !mayWrite)
             throw RedisError.of("BITFIELD_RO only supports the GET subcommand");
         StringValue string = StringValue.open(call.database(), call.get(1));
-        boolean isChanged = end > string.length();
+        boolean grows = end > string.length();
+        boolean isChanged = false;
         string.extend(end);
         List<Reply> replies = new ArrayList<>();
         for (Operation operation : operations) {
@@ -108,7 +109,7 @@ final class BitFields {
                     operation.writes()
                             ? field.fitted(operation.result(old), operation.overflow)
                             : OptionalLong.of(old);
-            if (value.orElse(old) != old) {
+            if (operation.writes() && value.isPresent() && (grows || value.getAsLong() != old)) {
                 field.write(string, value.getAsLong());
                 isChanged = true;
             }
@@ -116,6 +117,7 @@ final class BitFields {
             else replies.add(Reply.of(operation.name.equals("set") ? old : value.getAsLong()));
         }
         if (isChanged) call.database().save(string.value(), "setbit");
+        else if (grows) call.database().save(string.value());
         return new Reply.Array(replies);
     }
 

@@ -85,9 +85,9 @@ public final class StringCommands {
 
     private static Reply getAndExpire(Call call) {
         SetOptions options = new SetOptions(call, false);
+        long atMillis = options.atMillis(call);
         Value value = call.database().find(call.get(1), Type.STRING);
         if (value == null) return Reply.NULL;
-        long atMillis = options.atMillis(call);
         Reply content = get(call);
         if (atMillis != Value.NEVER) ExpiryCommands.expireAt(call.database(), value, atMillis);
         else if (options.expiry.equals("persist")) ExpiryCommands.persist(call.database(), value);
@@ -121,7 +121,7 @@ public final class StringCommands {
 
     private static void store(Database database, Bytes key, Bytes content, long atMillis) {
         if (atMillis != Value.NEVER && atMillis <= database.nowMillis()) {
-            database.delete(key);
+            database.expire(key);
             return;
         }
         Value value = StringValue.create(database, key, content).value();

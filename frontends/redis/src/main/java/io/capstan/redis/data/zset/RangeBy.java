@@ -38,7 +38,7 @@ enum RangeBy {
         boolean isOpen = !word.isEmpty() && word.at(0) == '(';
         boolean isAfter = isOpen != isUpper;
         if (this == LEX) return lexBound(word, isAfter);
-        double score = Numbers.lenientDecimal(word.slice(isOpen ? 1 : 0, word.length()));
+        double score = Numbers.bound(word.slice(isOpen ? 1 : 0, word.length()));
         if (Double.isNaN(score)) throw RedisError.of("min or max is not a float");
         return set -> set.countBelow(score, isAfter);
     }
