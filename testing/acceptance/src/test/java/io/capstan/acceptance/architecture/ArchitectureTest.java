@@ -69,6 +69,8 @@ class ArchitectureTest {
                             "io.capstan.dynamo..",
                             "io.capstan.cql..",
                             "io.capstan.etcd..",
+                            "io.capstan.lua..",
+                            "io.capstan.redis..",
                             "io.capstan.gatewaysim..",
                             "io.capstan.checker..",
                             "io.capstan.recording..",

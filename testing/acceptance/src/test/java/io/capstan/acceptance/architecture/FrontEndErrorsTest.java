@@ -16,11 +16,14 @@ import io.capstan.cql.store.StoreOutcome;
 import io.capstan.dynamo.store.Storage;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.kernel.protocol.LeadershipRefusals;
+import io.capstan.redis.cluster.Errors;
 import io.capstan.sql.store.KvException;
 import io.capstan.sqlstore.StoreFailures;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 
 /// Takes every error code through every front end. A row has the SQLSTATE, CQL's error for a write,
 /// DynamoDB's error and etcd's gRPC status.
@@ -63,6 +66,16 @@ class FrontEndErrorsTest {
     @Test
     void noFrontEndCallsAFullDiskUnavailableOrOverloaded() {
         assertThat(row(ErrorCode.DISK_FULL)).isEqualTo("53100 INVALID LIMIT_EXCEEDED 8");
+    }
+
+    @Test
+    void redisCallsNoRefusalUnknownAndAdvisesARetryWhereThatIsSafe() {
+        for (ErrorCode code : ErrorCode.values()) {
+            String error = Errors.of(new Outcome.Refused(code, "why"), true).text();
+            assertThat(error).doesNotStartWith(Errors.UNKNOWN);
+            if (code.retry() == ErrorCode.Retry.SAFE)
+                assertThat(error).startsWith(Errors.TRY_AGAIN);
+        }
     }
 
     @Test

@@ -137,6 +137,7 @@ class ExamplesIT {
     @CsvSource({
         "dynamodb, aws --version",
         "etcd, etcdctl version",
+        "redis, redis-cli --version",
         "cql, /usr/bin/python3 -c 'import cassandra'"
     })
     void theClientOfAGatewayRuns(String page, String probe) throws Exception {
