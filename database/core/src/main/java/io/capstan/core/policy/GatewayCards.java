@@ -148,7 +148,7 @@ final class GatewayCards {
         Requirement majority = Requirement.ofWrites(table);
         List<Availability> promises = new ArrayList<>(Availability.ofReads(table, usual, "reads"));
         promises.add(new Availability(Kind.WRITE, usual, "writes", majority));
-        promises.add(new Availability(Kind.SEVERAL_ROWS, usual, "MULTI, scripts", majority));
+        promises.add(new Availability(Kind.SEVERAL_ROWS, usual, "MULTI", majority));
         boolean isOffered = table.checkLevel("", stale.level()) instanceof LevelCheck.Allowed;
         if (isOffered) promises.addAll(Availability.ofReads(table, stale, "READONLY reads"));
         CardText wording =
