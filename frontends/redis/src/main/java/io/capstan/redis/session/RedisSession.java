@@ -5,6 +5,7 @@ import io.capstan.core.Bytes;
 import io.capstan.redis.cluster.Errors;
 import io.capstan.redis.cluster.Submission;
 import io.capstan.redis.command.Command;
+import io.capstan.redis.command.Words;
 import io.capstan.redis.program.Answer;
 import io.capstan.redis.program.Unit;
 import io.capstan.redis.resp.RedisError;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -30,7 +32,7 @@ import java.util.function.Consumer;
 /// Invariants
 /// 1. Commands take effect, and are answered, in the order in which the client has sent them. So
 ///    one thing is under way at a time: a [Submission] with as many commands of a pipeline as fit,
-///    a blocking command, or a command of the session itself.
+///    a blocking command, changes of subscriptions, or another command of the session itself.
 /// 2. Nothing begins while the client lags behind its replies.
 final class RedisSession implements GatewaySession {
     /// The session reads no further request while so many bytes of requests wait.
@@ -157,7 +159,9 @@ final class RedisSession implements GatewaySession {
         isBusy = true;
         client.lastCommand = command.name();
         LocalCommand local = shared.local(command);
-        if (local != null) whenDone(local.run(client, first.words), this::finish);
+        if (Subscriber.isJoinable(command))
+            whenDone(client.subscriber.run(this::subscriptions), all -> all.forEach(this::finish));
+        else if (local != null) whenDone(local.run(client, first.words), this::finish);
         else if (command.is(Command.Flag.BLOCKS))
             whenDone(new BlockedCommand(client, command, first.words).run(), this::finish);
         else whenDone(client.database.batcher().submit(submission()), this::finishAll);
@@ -171,6 +175,13 @@ final class RedisSession implements GatewaySession {
         client.subscriber.requireAllowed(command);
         client.authorize(command, request.words);
         return command;
+    }
+
+    private Iterator<Words> subscriptions() {
+        return pending.stream()
+                .takeWhile(each -> Subscriber.isJoinable(each.command))
+                .map(each -> new Words(each.words))
+                .iterator();
     }
 
     /// The first command, and those after it that can go with it.

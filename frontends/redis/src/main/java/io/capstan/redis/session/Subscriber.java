@@ -16,10 +16,14 @@ import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.serving.cluster.Cluster;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// A connection's subscriptions.
 final class Subscriber implements Channels.Subscriber {
@@ -42,6 +46,10 @@ final class Subscriber implements Channels.Subscriber {
                     "quit",
                     "reset");
 
+    /// A command whose `topics` have been counted. `confirm` makes it take effect, and gives its
+    /// reply.
+    private record Change(boolean begins, List<Topic> topics, Supplier<Bytes> confirm) {}
+
     private final Client client;
     private final Set<Topic> topics = new LinkedHashSet<>();
     private int patterns;
@@ -53,22 +61,22 @@ final class Subscriber implements Channels.Subscriber {
 
     static List<LocalCommand> commands() {
         return List.of(
-                LocalCommand.encoding(
-                        "subscribe",
-                        -2,
-                        (client, words) -> client.subscriber.subscribe(words, false)),
-                LocalCommand.encoding(
-                        "psubscribe",
-                        -2,
-                        (client, words) -> client.subscriber.subscribe(words, true)),
-                LocalCommand.encoding(
-                        "unsubscribe",
-                        -1,
-                        (client, words) -> client.subscriber.unsubscribe(words, false)),
-                LocalCommand.encoding(
-                        "punsubscribe",
-                        -1,
-                        (client, words) -> client.subscriber.unsubscribe(words, true)));
+                command("subscribe", -2),
+                command("psubscribe", -2),
+                command("unsubscribe", -1),
+                command("punsubscribe", -1));
+    }
+
+    private static LocalCommand command(String name, int arity) {
+        return LocalCommand.encoding(
+                name,
+                arity,
+                (client, words) -> client.subscriber.run(List.of(words)).map(List::getFirst));
+    }
+
+    /// Whether several such commands may be given to [#run] at once.
+    static boolean isJoinable(@Nullable Command command) {
+        return command != null && List.of("subscribe", "unsubscribe").contains(command.name());
     }
 
     boolean isActive() {
@@ -88,12 +96,49 @@ final class Subscriber implements Channels.Subscriber {
                             + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
     }
 
-    private static List<Topic> named(Words words, boolean arePatterns) {
+    /// Runs the first commands together, as far as they name different topics, and gives their
+    /// replies. Celery subscribes to a task's result and sends the task without waiting. If each
+    /// subscription of a long pipeline took its own way to the leader, the results would come
+    /// first.
+    Promise<List<Bytes>> run(Iterable<Words> commands) {
+        List<Change> changes = new ArrayList<>();
+        Set<Topic> seen = new LinkedHashSet<>();
+        for (Words words : commands) {
+            List<Topic> named = named(words);
+            if (!changes.isEmpty()
+                    && (words.size() == 1 || named.stream().anyMatch(seen::contains))) break;
+            seen.addAll(named);
+            changes.add(prepare(words.word(0), named));
+        }
+        return settle(changes)
+                .map(_ -> changes.stream().map(change -> change.confirm.get()).toList())
+                .recover(
+                        RedisError.class,
+                        error ->
+                                Promise.of(
+                                        changes.stream()
+                                                .map(each -> failed(each, error))
+                                                .toList()));
+    }
+
+    private List<Topic> named(Words words) {
+        boolean arePatterns = words.word(0).startsWith("p");
+        if (words.size() == 1)
+            return topics.stream().filter(topic -> topic.isPattern() == arePatterns).toList();
         return words.from(1).stream().map(name -> new Topic(arePatterns, name.compact())).toList();
     }
 
-    private Promise<Bytes> subscribe(Words words, boolean arePatterns) {
-        List<Topic> named = named(words, arePatterns);
+    private Change prepare(String command, List<Topic> named) {
+        try {
+            return command.endsWith("unsubscribe")
+                    ? unsubscribe(command, named)
+                    : subscribe(command, named);
+        } catch (RedisError error) {
+            return new Change(false, List.of(), () -> client.encode(error.reply()));
+        }
+    }
+
+    private Change subscribe(String command, List<Topic> named) {
         List<Topic> added =
                 named.stream().filter(topic -> !topics.contains(topic)).distinct().toList();
         for (Topic topic : added) {
@@ -101,42 +146,43 @@ final class Subscriber implements Channels.Subscriber {
             client.require(
                     Privilege.READ,
                     client.database,
-                    arePatterns ? Glob.prefixOf(topic.name()) : topic.name());
+                    topic.isPattern() ? Glob.prefixOf(topic.name()) : topic.name());
         }
-        if (arePatterns && patterns + added.size() > MAX_PATTERNS)
+        if (named.getFirst().isPattern() && patterns + added.size() > MAX_PATTERNS)
             throw RedisError.of("a connection subscribes to at most " + MAX_PATTERNS + " patterns");
         if (!client.connection.reserve(creditFor(added))) throw RedisError.noMemory();
-        Channels channels = client.shared.channels;
-        channels.count(added, 1);
-        return channels.settle(added, client.database)
-                .map(_ -> confirm(words.word(0), named, true))
-                .recover(
-                        RedisError.class,
-                        error -> {
-                            drop(added);
-                            throw error;
-                        });
+        client.shared.channels.count(added, 1);
+        return new Change(true, added, () -> confirm(command, named, true));
     }
 
-    /// It ends the subscriptions even if the cluster does not answer.
-    private Promise<Bytes> unsubscribe(Words words, boolean arePatterns) {
-        List<Topic> named =
-                words.size() > 1
-                        ? named(words, arePatterns)
-                        : topics.stream()
-                                .filter(topic -> topic.isPattern() == arePatterns)
-                                .toList();
+    private Change unsubscribe(String command, List<Topic> named) {
         List<Topic> ended = named.stream().filter(topics::contains).distinct().toList();
-        if (named.isEmpty()) return Promise.of(confirmation(words.word(0), Reply.NULL));
-        if (ended.isEmpty()) return Promise.of(confirm(words.word(0), named, false));
         client.connection.release(creditFor(ended));
         client.shared.channels.count(ended, -1);
-        return client.shared
-                .within(
-                        Cluster.DEADLINE,
-                        client.shared.channels.settle(ended, client.database),
-                        Promise.Nothing.NOTHING)
-                .map(_ -> confirm(words.word(0), named, false));
+        return new Change(
+                false,
+                ended,
+                () ->
+                        named.isEmpty()
+                                ? confirmation(command, Reply.NULL)
+                                : confirm(command, named, false));
+    }
+
+    private Promise<Promise.Nothing> settle(List<Change> changes) {
+        List<Topic> changed = changes.stream().flatMap(change -> change.topics.stream()).toList();
+        boolean begins = changes.stream().anyMatch(Change::begins);
+        if (!begins && changed.isEmpty()) return Promise.done();
+        Promise<Promise.Nothing> settled = client.shared.channels.settle(changed, client.database);
+        return begins
+                ? settled
+                : client.shared.within(Cluster.DEADLINE, settled, Promise.Nothing.NOTHING);
+    }
+
+    /// Subscriptions end even if the cluster does not answer.
+    private Bytes failed(Change change, RedisError error) {
+        if (!change.begins) return change.confirm.get();
+        drop(change.topics);
+        return client.encode(error.reply());
     }
 
     private Bytes confirm(String command, List<Topic> named, boolean begins) {

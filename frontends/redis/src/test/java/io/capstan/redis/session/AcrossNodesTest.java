@@ -110,6 +110,35 @@ class AcrossNodesTest {
     }
 
     @Test
+    void aPipelineOfSubscriptionsDoesNotLagBehindOtherClients() {
+        SimulatedRedis.Connection subscriber = redis.connect(follower);
+        for (int i = 1; i <= 500; i++) subscriber.send("subscribe task" + i);
+        redis.pass(100);
+        assertThat(producer.run("publish task500 done")).isEqualTo("1");
+        for (int i = 1; i <= 500; i++)
+            assertThat(subscriber.read()).isEqualTo("[subscribe, task" + i + ", " + i + "]");
+        assertThat(subscriber.read()).isEqualTo("[message, task500, done]");
+    }
+
+    @Test
+    void changesOfSubscriptionsInAPipelineKeepTheirOrder() {
+        String tooLong = "subscribe " + "x".repeat(9000);
+        assertThat(
+                        redis.connect(follower)
+                                .run(
+                                        "subscribe a",
+                                        "subscribe b",
+                                        "unsubscribe a",
+                                        tooLong,
+                                        "subscribe c",
+                                        "unsubscribe b",
+                                        "subscribe b"))
+                .isEqualTo(
+                        "[subscribe, a, 1] | [subscribe, b, 2] | [unsubscribe, a, 1] | -ERR a channel or pattern has at most 8192 bytes | [subscribe, c, 2] | [unsubscribe, b, 1] | [subscribe, b, 2]");
+        assertThat(producer.run("pubsub numsub a b c")).isEqualTo("[a, 0, b, 1, c, 1]");
+    }
+
+    @Test
     void messagesComeFromADatabaseThatIsNewerThanTheSubscription() {
         SimulatedRedis.Connection subscriber = redis.connect(follower);
         subscriber.run("subscribe news");
