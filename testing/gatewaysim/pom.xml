@@ -16,5 +16,6 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-dynamo</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-cql</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-etcd</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-redis</artifactId></dependency>
   </dependencies>
 </project>

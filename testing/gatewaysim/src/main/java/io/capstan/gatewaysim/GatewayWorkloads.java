@@ -3,6 +3,7 @@ package io.capstan.gatewaysim;
 import io.capstan.gatewaysim.cql.CqlPlan;
 import io.capstan.gatewaysim.dynamo.DynamoPlan;
 import io.capstan.gatewaysim.etcd.EtcdPlan;
+import io.capstan.gatewaysim.redis.RedisPlan;
 import io.capstan.sim.swarm.WorkloadPlan;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ public final class GatewayWorkloads {
         if (workload.equals(DynamoPlan.NAME)) return Optional.of(new DynamoPlan());
         if (workload.equals(EtcdPlan.NAME)) return Optional.of(new EtcdPlan());
         if (workload.equals(CqlPlan.NAME)) return Optional.of(new CqlPlan());
+        if (workload.equals(RedisPlan.NAME)) return Optional.of(new RedisPlan());
         return Optional.empty();
     }
 }

@@ -134,7 +134,18 @@ public record Kind(
                             "dynamodb",
                             "dynamodb-quorum",
                             (cluster, table) -> new DynamoTable(cluster, table, false)),
-                    beside("etcd", "etcd", EtcdKeys::new));
+                    beside("etcd", "etcd", EtcdKeys::new),
+                    beside(
+                            "redis",
+                            "redis",
+                            (cluster, table) -> new RedisKeys(cluster, table, false)),
+                    new Kind(
+                            "redis-memory",
+                            "raft",
+                            "",
+                            "redis",
+                            Promise.NONE,
+                            (cluster, table) -> new RedisKeys(cluster, table, true)));
 
     private static Kind keyValues(String name, String protocol, String policy, Promise promise) {
         String options = "replication=" + protocol + (policy.isEmpty() ? "" : "," + policy);

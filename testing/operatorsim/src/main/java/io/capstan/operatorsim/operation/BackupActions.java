@@ -57,6 +57,9 @@ public final class BackupActions {
     private BackupLocation files = new MemoryLocation();
     private Optional<Manifest> latest = Optional.empty();
 
+    /// The notice that backups lack the application's keys.
+    private Optional<String> omission = Optional.empty();
+
     /// Those that were taken since the history was last broken.
     private final List<Backup> restorable = new ArrayList<>();
 
@@ -75,16 +78,31 @@ public final class BackupActions {
     }
 
     public boolean backUp() {
-        return save().manifest().rows() > 0;
+        return hasRows(save());
+    }
+
+    private boolean hasRows(Backup backup) {
+        if (omission.isPresent()) throw new Refusal(omission.get());
+        return backup.manifest().rows() > 0;
+    }
+
+    private void noticed(String notice) {
+        threads.trace(notice);
+        if (isOmission(notice)) omission = Optional.of(notice);
+    }
+
+    private boolean isOmission(String notice) {
+        return notice.contains("without its keys")
+                && subject.application.uses(notice.substring(0, notice.indexOf(' ')));
     }
 
     public boolean backUpWithNodeDown() {
         SimNode node = subject.anyHolder();
         node.switchOff();
 
-        boolean hasRows = backUp();
+        Backup backup = save();
         node.switchOn();
-        return hasRows;
+        return hasRows(backup);
     }
 
     /// Half of the backups are incremental. One that reports a gap may lack writes that only one
@@ -102,7 +120,7 @@ public final class BackupActions {
                                             new BackupJob(
                                                             process.client(),
                                                             files,
-                                                            new Progress(0, threads::trace))
+                                                            new Progress(0, this::noticed))
                                                     .run(
                                                             TableSelection.ALL,
                                                             since,
@@ -164,7 +182,7 @@ public final class BackupActions {
                                                         Optional.empty(),
                                                         Optional.of(Instant.ofEpochMilli(at)))));
         for (String notice : notices)
-            if (notice.contains("as it is now")) throw new Refusal(notice);
+            if (notice.contains("as it is now") || isOmission(notice)) throw new Refusal(notice);
         var backup = new Backup(past, at - CLOCK_MARGIN_MILLIS, at + CLOCK_MARGIN_MILLIS);
         restoreInPlace(backup);
         resumeFrom(backup, "after going back in time");
@@ -292,7 +310,11 @@ public final class BackupActions {
                 ViolationCollector.LOST_WRITE,
                 "comparing the clusters",
                 () -> {
-                    if (!rows.isEmpty()) clients.requireRows(rows);
+                    if (omitsRows(backup))
+                        Failure.unless(
+                                clients.lastingRows().isEmpty(),
+                                () -> "it has keys that no backup has");
+                    else if (!rows.isEmpty()) clients.requireRows(rows);
                     List<String> restored = readWorkload();
                     Failure.unless(
                             restored.equals(workload),
@@ -306,6 +328,11 @@ public final class BackupActions {
         clients.awaitExpiries();
         new PlainTables(subject).writeToEach();
         return true;
+    }
+
+    private boolean omitsRows(Backup backup) {
+        return backup.manifest().tables().stream()
+                .anyMatch(table -> table.omitsRows() && subject.application.uses(table.name()));
     }
 
     private Backup lastBackup() {

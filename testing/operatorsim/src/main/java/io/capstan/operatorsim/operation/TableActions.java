@@ -5,6 +5,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.shard.Partitioning;
@@ -117,7 +118,9 @@ public final class TableActions {
                             "replication=raft",
                             "replication=paxos",
                             "replication=primary_backup,ack=sync"));
-        if (table.policy().partitioning() == Partitioning.HASH || table.policy().keepsPrefixes())
+        boolean hasPrefixes = table.policy().keepsPrefixes();
+        if (table.policy().partitioning() == Partitioning.HASH
+                || (hasPrefixes && !GatewayTables.isOfRedis(table.name(), hasPrefixes)))
             choices.add("shards=" + (table.policy().shards() + 1));
         if (isPlain) choices.add("replication=quorum,conflict=lww");
         choices.removeIf(
