@@ -9,11 +9,10 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Item;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// A consumer group: how far it has read, its consumers, and the entries that they have received
 /// and not acknowledged. Each of those is in the group's section and in its consumer's.
@@ -69,8 +68,12 @@ final class Group {
         Group group = find(StreamValue.find(database, key), name);
         if (group != null) return group;
         throw new RedisError(
-                "NOGROUP No such key '%s' or consumer group '%s'%s"
-                        .formatted(Texts.quoted(key), Texts.quoted(name), where));
+                String.format(
+                        Locale.ROOT,
+                        "NOGROUP No such key '%s' or consumer group '%s'%s",
+                        Texts.quoted(key),
+                        Texts.quoted(name),
+                        where));
     }
 
     /// The group that a subcommand of `XGROUP` or `XINFO` names.
@@ -78,8 +81,11 @@ final class Group {
         Group group = find(stream, call.get(3));
         if (group != null) return group;
         throw new RedisError(
-                "NOGROUP No such consumer group '%s' for key name '%s'"
-                        .formatted(Texts.quoted(call.get(3)), Texts.quoted(call.get(2))));
+                String.format(
+                        Locale.ROOT,
+                        "NOGROUP No such consumer group '%s' for key name '%s'",
+                        Texts.quoted(call.get(3)),
+                        Texts.quoted(call.get(2))));
     }
 
     static List<Group> all(StreamValue stream) {

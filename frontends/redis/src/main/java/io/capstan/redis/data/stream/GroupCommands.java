@@ -6,7 +6,6 @@ import io.capstan.redis.command.Keys;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
-
 import java.util.List;
 import java.util.Locale;
 
@@ -51,9 +50,11 @@ final class GroupCommands {
 
     static RedisError misused(Call call) {
         return RedisError.of(
-                "unknown subcommand or wrong number of arguments for '%s'. Try %s HELP."
-                        .formatted(
-                                Texts.quoted(call.get(1)), call.word(0).toUpperCase(Locale.ROOT)));
+                String.format(
+                        Locale.ROOT,
+                        "unknown subcommand or wrong number of arguments for '%s'. Try %s HELP.",
+                        Texts.quoted(call.get(1)),
+                        call.word(0).toUpperCase(Locale.ROOT)));
     }
 
     private static Options options(Call call, boolean isCreating) {

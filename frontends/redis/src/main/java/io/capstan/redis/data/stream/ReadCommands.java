@@ -10,12 +10,11 @@ import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// One call of `XREAD` or `XREADGROUP`.
 final class ReadCommands {
@@ -104,9 +103,12 @@ final class ReadCommands {
         if (rest == 0) throw RedisError.syntax();
         if (rest % 2 != 0)
             throw RedisError.of(
-                    ("Unbalanced '%s' list of streams: for each stream key an ID or '%s' must be"
-                                    + " specified.")
-                            .formatted(call.name(), isForGroup ? ">" : "$"));
+                    String.format(
+                            Locale.ROOT,
+                            "Unbalanced '%s' list of streams: for each stream key an ID or '%s' must be"
+                                    + " specified.",
+                            call.name(),
+                            isForGroup ? ">" : "$"));
         if (isForGroup && groupName == null)
             throw RedisError.of("Missing GROUP option for XREADGROUP");
         return at + 1;
@@ -146,10 +148,13 @@ final class ReadCommands {
         String word = Texts.quoted(id);
         if (isForGroup && (word.equals("$") || word.equals("+")))
             throw RedisError.of(
-                    ("The %s ID is meaningless in the context of XREADGROUP: you want to read the"
+                    String.format(
+                            Locale.ROOT,
+                            "The %s ID is meaningless in the context of XREADGROUP: you want to read the"
                                     + " history of this consumer by specifying a proper ID, or use the > ID to"
-                                    + " get new messages. The %s ID would just return an empty result set.")
-                            .formatted(word, word));
+                                    + " get new messages. The %s ID would just return an empty result set.",
+                            word,
+                            word));
         if (!isForGroup && word.equals(">"))
             throw RedisError.of(
                     "The > ID can be specified only when calling XREADGROUP using the GROUP"
