@@ -1,12 +1,14 @@
 package io.capstan.backup.job;
 
 import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.row.SavedRow;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.policy.GatewayTables;
 import io.capstan.kernel.cell.RestoreMark;
+import io.capstan.kernel.program.LoadingMark;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -52,6 +54,20 @@ final class GatewayRestore {
                 .map(TableEntry::name)
                 .filter(name -> !restored.containsKey(name) && !name.equals(ETCD_TOKENS))
                 .toList();
+    }
+
+    /// A database of Redis refuses all commands from now on, until the row that [#opens] it is
+    /// back.
+    static void close(Table table, SavedTable saved) {
+        if (hasKeysOfRedis(saved)) table.put(LoadingMark.KEY, LoadingMark.VALUE);
+    }
+
+    static boolean opens(SavedTable saved, SavedRow row) {
+        return row.routingKey().equals(LoadingMark.KEY) && hasKeysOfRedis(saved);
+    }
+
+    private static boolean hasKeysOfRedis(SavedTable saved) {
+        return saved.gateway().filter("redis"::equals).isPresent() && !saved.omitsRows();
     }
 
     /// CQL's gateways read no index from now on.

@@ -24,6 +24,7 @@ import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.kernel.program.Deadline;
+import io.capstan.kernel.program.LoadingMark;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StoredCatalog;
@@ -191,6 +192,8 @@ public final class RestoreJob {
                 name,
                 saved,
                 (current, wanted) -> {
+                    if (GatewayRestore.opens(saved, current)
+                            && valueBytes(current).contains(LoadingMark.VALUE)) return;
                     if (!current.isDeleted()
                             && !valueBytes(wanted).containsAll(valueBytes(current)))
                         throw hasOtherData(name);
@@ -338,23 +341,25 @@ public final class RestoreJob {
     }
 
     /// Deadlines go first and come last, so that none runs its program on a half-restored
-    /// partition.
+    /// partition. The row that opens a database of Redis comes with them.
     private void writeRows(String name, SavedTable saved) {
         TablePolicy policy = policyOf(name);
         boolean hasDeadlines = policy.keepsPrefixes() && policy.runsPrograms();
         Predicate<SavedRow> isDeadline = row -> hasDeadlines && Deadline.isKey(row.routingKey());
+        Predicate<SavedRow> isLast = isDeadline.or(row -> GatewayRestore.opens(saved, row));
+        GatewayRestore.close(client.table(name), saved);
         if (hasDeadlines && options.replace())
             writeRows(name, SavedTable.empty(name, policy), isDeadline, (_, _) -> {});
         var partitions = new RestoredPartitions(client, client.table(name));
-        boolean lacksDeadlines =
+        boolean lacksLast =
                 writeRows(
                         name,
                         saved,
-                        isDeadline.negate(),
+                        isLast.negate(),
                         counter(name, changes)
                                 .andThen((_, row) -> partitions.add(row.routingKey())));
         partitions.beginEpochs();
-        if (lacksDeadlines) writeRows(name, saved, isDeadline, (_, _) -> {});
+        if (lacksLast) writeRows(name, saved, isLast, (_, _) -> {});
     }
 
     /// Returns whether it has left out a row that differs.

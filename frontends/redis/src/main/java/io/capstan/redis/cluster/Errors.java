@@ -64,6 +64,11 @@ public final class Errors {
         return new RedisError(failure(word, message).text());
     }
 
+    /// Whether the encoded reply says that the command can succeed later.
+    public static boolean isPassing(Bytes reply) {
+        return has(reply, TRY_AGAIN) || has(reply, "LOADING");
+    }
+
     /// Whether the encoded reply is an error with this code.
     public static boolean has(Bytes reply, String word) {
         return reply.startsWith(Texts.bytes("-" + word));

@@ -11,13 +11,14 @@ import io.capstan.redis.command.BudgetExceeded;
 import io.capstan.redis.command.Call;
 import io.capstan.redis.command.Command;
 import io.capstan.redis.command.CommandTable;
+import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.RespWriter;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.RowKeys;
 import io.capstan.redis.store.Upkeep;
-
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /// The program that holds one numbered database in one partition. The first byte of its arguments
@@ -85,7 +86,13 @@ public final class DatabaseProgram implements ShardProgram {
     }
 
     private Output run(Batch batch, ProgramRows rows) {
-        Database database = new Database(rows, batch.mode());
+        Database database;
+        try {
+            database = new Database(rows, batch.mode());
+        } catch (RedisError loading) {
+            return new Output.Answered(
+                    Collections.nCopies(batch.units().size(), Answer.Failed.of(loading.reply())));
+        }
         database.describe(batch.database(), batch.roomBytes());
         List<Answer> answers = new ArrayList<>(batch.units().size());
         long replyBytes = 0;

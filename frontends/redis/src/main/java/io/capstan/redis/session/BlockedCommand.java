@@ -14,11 +14,9 @@ import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.store.Database;
 import io.capstan.serving.cluster.GatewayLoop;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A command such as `BLPOP`, from its first attempt to its reply. Each attempt is an ordinary
 /// command that finds something or asks for an event. So the shard never pops for a client on its
@@ -132,7 +130,7 @@ final class BlockedCommand implements Waiters.Waiter {
             isWoken |= !database.events().followAfter(waits.position());
             hasTurn = isWoken;
             recheckAfter(RECHECK);
-        } else if (timeoutReply != null && Errors.has(answer.reply(), Errors.TRY_AGAIN)) {
+        } else if (timeoutReply != null && Errors.isPassing(answer.reply())) {
             isWoken = false;
             recheckAfter(RETRY_DELAY);
         } else if (client.hasLeft()

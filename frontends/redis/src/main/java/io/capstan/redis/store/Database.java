@@ -4,10 +4,8 @@ import io.capstan.core.Bytes;
 import io.capstan.kernel.program.ProgramRows;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.RespWriter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One numbered database, as the commands of one run of the shard program see it.
 ///
@@ -47,6 +45,7 @@ public final class Database {
     private final RootedTree scripts;
     private final RootedTree subscriptions;
 
+    /// Throws [RedisError] while the database is being restored.
     public Database(ProgramRows rows, Mode mode) {
         storage = new Storage(rows, mode);
         heads = new Heads(storage);

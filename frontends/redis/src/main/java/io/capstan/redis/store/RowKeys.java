@@ -3,13 +3,14 @@ package io.capstan.redis.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.program.LoadingMark;
 import io.capstan.kernel.program.Partitions;
 
 /// The keys of a database's rows. All lie in one partition.
 ///
 /// | key after the partition | row |
 /// | --- | --- |
-/// | `s` | the [State] |
+/// | `s` | the [State], or a [LoadingMark] |
 /// | `d`, generation, `h`, hash, name | the head of a key: its [Value] |
 /// | `d`, generation, `p`, tree, page | a page of a [Tree] |
 /// | `d`, generation, `x` | the root of the [Expiries] |
@@ -21,7 +22,7 @@ public final class RowKeys {
 
     public static final KeyRange ALL = Partitions.around(PARTITION);
 
-    static final Bytes STATE = under(PARTITION, 's');
+    static final Bytes STATE = LoadingMark.KEY;
     static final Bytes KEPT = under(PARTITION, 'k');
 
     private RowKeys() {}

@@ -4,7 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.program.LoadingMark;
 import io.capstan.kernel.program.ProgramRows;
+import io.capstan.redis.resp.RedisError;
 
 /// The row with the counters and settings of a database.
 final class State {
@@ -41,6 +43,9 @@ final class State {
     State(ProgramRows rows) {
         stored = rows.value(RowKeys.STATE).orElse(Bytes.EMPTY);
         if (stored.isEmpty()) return;
+        if (stored.equals(LoadingMark.VALUE))
+            throw new RedisError(
+                    "LOADING this database is being restored; if that was interrupted, run the restore again");
         WireReader in = new WireReader(stored);
         if (in.u8() != FORMAT)
             throw new MalformedDataException("an unknown format of Redis's rows");

@@ -3,6 +3,8 @@ package io.capstan.redis.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.request.Row;
+import io.capstan.kernel.program.LoadingMark;
 import io.capstan.redis.TestDatabase;
 import io.capstan.redis.command.Call;
 import io.capstan.redis.data.SessionSteps;
@@ -14,12 +16,11 @@ import io.capstan.redis.program.Unit;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.ReplyReader;
 import io.capstan.redis.resp.Texts;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /// What holds for the keys of all types: their removal, `WATCH`, scans and eviction.
 class DatabaseTest {
@@ -128,6 +129,17 @@ class DatabaseTest {
         assertThat(db.run("keys *") + db.run("llen hot")).isEqualTo("[hot]500");
         db.run("del hot");
         assertThat(db.shard.rows().keySet()).containsExactly(RowKeys.STATE);
+    }
+
+    @Test
+    void nothingRunsDuringARestore() {
+        fill("a", 500);
+        Row state = Objects.requireNonNull(db.shard.rows().get(LoadingMark.KEY));
+        db.shard.rows().put(state.key(), new Row(state.key(), LoadingMark.VALUE, state.version()));
+        assertThat(List.of(db.run("llen a"), db.run("del a")))
+                .allMatch(reply -> reply.startsWith("-LOADING "));
+        db.shard.rows().put(state.key(), state);
+        assertThat(db.run("llen a")).isEqualTo("500");
     }
 
     @Test
