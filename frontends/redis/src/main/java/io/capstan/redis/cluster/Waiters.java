@@ -2,7 +2,6 @@ package io.capstan.redis.cluster;
 
 import io.capstan.core.Bytes;
 import io.capstan.redis.store.Event;
-
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -64,7 +63,7 @@ public final class Waiters implements EventFollower.Listener {
 
     @Override
     public void received(Event event) {
-        if (event.isMessage() || queues.isEmpty()) return;
+        if (event.channel() != null || queues.isEmpty()) return;
         if (event.name().equals(Event.ALL_KEYS)) eventsWereLost();
         for (Kind kind : Kind.values()) {
             Set<Waiter> queue = queues.get(new Wanted(event.name(), kind));

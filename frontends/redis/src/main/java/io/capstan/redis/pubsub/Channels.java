@@ -4,49 +4,53 @@ import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
+import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.redis.cluster.DatabaseLink;
-import io.capstan.redis.cluster.DatabaseTable;
 import io.capstan.redis.cluster.EventFollower;
-import io.capstan.redis.resp.Glob;
 import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Event;
+import io.capstan.redis.store.Topic;
 import io.capstan.serving.GatewayNode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Delivers the messages of all databases to this node's subscribers.
 ///
 /// Invariants
 /// 1. A subscription begins and ends only after this node has passed on the messages that were
-///    acknowledged before. So it gets none from before, and misses none until its end.
+///    acknowledged before. So it misses none from its confirmation to its end, and of earlier ones
+///    it gets only the [RecentMessages].
 /// 2. The messages of one database arrive once, in their order. A subscriber that would miss one is
 ///    disconnected.
 public final class Channels {
     /// A subscription waits only so long for a database that its client has not selected.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+    /// What a subscriber gets, and the table in which it was published.
+    public record Message(String table, Bytes channel, Reply.Push push) {}
+
     /// A client's connection.
     public interface Subscriber {
-        /// `parts` are the items of the message.
-        void deliver(DatabaseTable source, Bytes channel, List<Reply> parts);
+        void deliver(Message message);
 
         void disconnect();
     }
 
     private final GatewayNode node;
     private final List<Source> sources = new ArrayList<>();
-    private final Map<Bytes, Set<Subscriber>> channels = new LinkedHashMap<>();
-    private final Map<Bytes, Set<Subscriber>> patterns = new LinkedHashMap<>();
+    private final Map<Topic, Set<Subscriber>> channels = new LinkedHashMap<>();
+    private final Map<Topic, Set<Subscriber>> patterns = new LinkedHashMap<>();
 
     /// Also the subscriptions that are about to begin, but not those about to end.
     private final Map<Topic, Integer> counts = new LinkedHashMap<>();
@@ -74,11 +78,12 @@ public final class Channels {
 
     /// Tells all databases the counts of these topics, and ends once their earlier messages have
     /// been delivered. It fails with a [RedisError] if the selected one does not answer.
-    public Promise<Promise.Nothing> settle(Collection<Topic> topics, DatabaseLink selected) {
+    public Promise<Promise.Nothing> settle(
+            Collection<Topic> topics, DatabaseLink selected, HybridTime arrival) {
         List<Promise<Promise.Nothing>> steps = new ArrayList<>();
         for (Source source : sources)
-            if (source.link.equals(selected)) steps.add(source.settle(topics));
-            else if (source.link.exists()) steps.add(source.settleOrGoOn(topics));
+            if (source.link.equals(selected)) steps.add(source.settle(topics, arrival));
+            else if (source.link.exists()) steps.add(source.settleOrGoOn(topics, arrival));
         return Promise.all(steps, step -> step).map(_ -> Promise.Nothing.NOTHING);
     }
 
@@ -91,26 +96,31 @@ public final class Channels {
     }
 
     public void add(Topic topic, Subscriber subscriber) {
-        subscribersBy(topic)
-                .computeIfAbsent(topic.name(), _ -> new LinkedHashSet<>())
-                .add(subscriber);
+        subscribersBy(topic).computeIfAbsent(topic, _ -> new LinkedHashSet<>()).add(subscriber);
+    }
+
+    /// Passes the [RecentMessages] of a topic that has just been added.
+    public void replay(Topic topic, HybridTime after, Consumer<Message> subscriber) {
+        for (Source source : sources)
+            for (Event event : source.recent.after(after))
+                if (topic.covers(event)) subscriber.accept(source.messageFor(topic, event));
     }
 
     public void remove(Topic topic, Subscriber subscriber) {
         subscribersBy(topic)
                 .computeIfPresent(
-                        topic.name(),
-                        (_, all) -> all.remove(subscriber) && all.isEmpty() ? null : all);
+                        topic, (_, all) -> all.remove(subscriber) && all.isEmpty() ? null : all);
     }
 
-    private Map<Bytes, Set<Subscriber>> subscribersBy(Topic topic) {
-        return topic.isPattern() ? patterns : channels;
+    private Map<Topic, Set<Subscriber>> subscribersBy(Topic topic) {
+        return topic.kind() == Topic.Kind.PATTERN ? patterns : channels;
     }
 
     /// One database as a source of messages.
     private final class Source implements EventFollower.Listener {
         final DatabaseLink link;
         final Registration registration;
+        final RecentMessages recent = new RecentMessages();
         private @Nullable TableId table;
 
         Source(DatabaseLink link, Registration registration) {
@@ -128,22 +138,30 @@ public final class Channels {
             table = found;
         }
 
-        Promise<Promise.Nothing> settle(Collection<Topic> topics) {
+        Promise<Promise.Nothing> settle(Collection<Topic> topics, HybridTime arrival) {
             noticeTable();
-            return registration.update(topics).then(link.events()::reach);
+            return registration
+                    .update(topics)
+                    .then(position -> {
+                        link.events().followAfter(Math.min(position, positionBefore(arrival)));
+                        return link.events().reach(position);
+                    });
         }
 
-        /// Without an answer it follows from the present time, since positions follow the clock.
-        Promise<Promise.Nothing> settleOrGoOn(Collection<Topic> topics) {
-            long now = HistoryEpoch.firstNumber(node.view().time());
+        /// Positions follow the clock.
+        private static long positionBefore(HybridTime time) {
+            return HistoryEpoch.firstNumber(time) - 1;
+        }
+
+        Promise<Promise.Nothing> settleOrGoOn(Collection<Topic> topics, HybridTime arrival) {
             Promise<Promise.Nothing> over = new Promise<>();
             Runnable goOn =
                     () -> {
-                        link.events().followAfter(now);
+                        link.events().followAfter(positionBefore(arrival));
                         over.complete(Promise.Nothing.NOTHING);
                     };
             Runnable cancel = node.loop().schedule(PATIENCE, goOn);
-            settle(topics).always(cancel).always(goOn);
+            settle(topics, arrival).always(cancel).always(goOn);
             return over;
         }
 
@@ -154,23 +172,30 @@ public final class Channels {
 
         @Override
         public void received(Event event) {
-            if (!event.isMessage()) return;
-            Reply channel = Reply.of(event.name());
-            Reply message = Reply.of(event.payload());
-            Set<Subscriber> exact = channels.get(event.name());
-            if (exact != null)
-                deliver(exact, event, List.of(Reply.of("message"), channel, message));
-            patterns.forEach((pattern, subscribers) -> {
-                if (Glob.matches(pattern, event.name(), _ -> {}))
-                    deliver(
-                            subscribers,
-                            event,
-                            List.of(Reply.of("pmessage"), Reply.of(pattern), channel, message));
-            });
+            Topic.Kind kind = event.channel();
+            if (kind == null) return;
+            recent.add(event);
+            Topic exact = new Topic(kind, event.name());
+            deliver(exact, channels.getOrDefault(exact, Collections.emptySet()), event);
+            patterns.forEach((pattern, subscribers) -> deliver(pattern, subscribers, event));
         }
 
-        private void deliver(Set<Subscriber> subscribers, Event event, List<Reply> parts) {
-            for (Subscriber each : subscribers) each.deliver(link.table(), event.name(), parts);
+        private void deliver(Topic topic, Set<Subscriber> subscribers, Event event) {
+            if (subscribers.isEmpty() || !topic.covers(event)) return;
+            Message message = messageFor(topic, event);
+            for (Subscriber each : subscribers) each.deliver(message);
+        }
+
+        Message messageFor(Topic topic, Event event) {
+            List<Bytes> parts =
+                    new ArrayList<>(
+                            List.of(
+                                    Texts.bytes(topic.kind().prefix() + "message"),
+                                    event.name(),
+                                    event.payload()));
+            if (topic.kind() == Topic.Kind.PATTERN) parts.add(1, topic.name());
+            return new Message(
+                    link.table().name(), event.name(), new Reply.Push(Reply.bulks(parts)));
         }
 
         @Override

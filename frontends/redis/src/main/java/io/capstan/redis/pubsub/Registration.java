@@ -10,9 +10,9 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Subscriptions;
+import io.capstan.redis.store.Topic;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.GatewayLoop;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -73,7 +73,7 @@ final class Registration {
             Topic topic = rest.next();
             topics.add(topic);
             bytes += topic.name().length();
-            words.add(Numbers.print(topic.isPattern() ? 1 : 0));
+            words.add(Texts.bytes(topic.kind().prefix()));
             words.add(topic.name());
             words.add(Numbers.print((long) counts.getOrDefault(topic, 0)));
         }

@@ -16,12 +16,10 @@ import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.User;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// What a connection's commands have chosen, and what its user may do.
 final class Client {
@@ -39,6 +37,7 @@ final class Client {
     DatabaseLink database;
     boolean isResp3;
     boolean readsNearby;
+    long repliesToSkip;
     String name = "";
     String library = "";
     String libraryVersion = "";

@@ -7,7 +7,7 @@ import io.capstan.redis.resp.Numbers;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
-
+import io.capstan.redis.store.Topic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +34,7 @@ final class ClientCommands {
                         (client, _) -> client.name.isEmpty() ? Reply.NULL : Reply.of(client.name)),
                 LocalCommand.of("client|setname", 3, ClientCommands::setName),
                 LocalCommand.of("client|setinfo", 4, ClientCommands::setInfo),
+                LocalCommand.of("client|reply", 3, ClientCommands::setReplies),
                 LocalCommand.of("client|info", 2, (client, _) -> Info.text(line(client))),
                 LocalCommand.of("client|list", -2, ClientCommands::list),
                 LocalCommand.of("client|kill", -4, ClientCommands::kill),
@@ -62,6 +63,18 @@ final class ClientCommands {
             default ->
                     throw RedisError.of("Unrecognized option '" + Texts.quoted(words.get(2)) + "'");
         }
+        return Reply.OK;
+    }
+
+    /// Its own reply is among those that are left out.
+    private static Reply setReplies(Client client, Words words) {
+        client.repliesToSkip =
+                switch (words.word(2)) {
+                    case "on" -> 0;
+                    case "skip" -> Math.max(client.repliesToSkip, 2);
+                    case "off" -> Long.MAX_VALUE;
+                    default -> throw RedisError.syntax();
+                };
         return Reply.OK;
     }
 
@@ -146,7 +159,7 @@ final class ClientCommands {
                         + (client.readsNearby ? "r" : "");
         return String.format(
                 Locale.ROOT,
-                "id=%d addr=%s:0 laddr=%s name=%s age=%d idle=%d flags=%s db=%d sub=%d psub=%d ssub=0 multi=%d cmd=%s user=%s resp=%d lib-name=%s lib-ver=%s\n",
+                "id=%d addr=%s:0 laddr=%s name=%s age=%d idle=%d flags=%s db=%d sub=%d psub=%d ssub=%d multi=%d cmd=%s user=%s resp=%d lib-name=%s lib-ver=%s\n",
                 client.id,
                 client.remote.address(),
                 client.remote.localAddress(),
@@ -155,8 +168,9 @@ final class ClientCommands {
                 Duration.ofNanos(now - client.lastCommandNanos).toSeconds(),
                 flags.isEmpty() ? "N" : flags,
                 client.database.table().number(),
-                client.subscriber.count(false),
-                client.subscriber.count(true),
+                client.subscriber.count(Topic.Kind.CHANNEL),
+                client.subscriber.count(Topic.Kind.PATTERN),
+                client.subscriber.count(Topic.Kind.SHARDED_CHANNEL),
                 client.transaction.size(),
                 client.lastCommand,
                 ConnectionCommands.nameOf(client.user),

@@ -12,10 +12,8 @@ import io.capstan.redis.resp.Texts;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.NodeBusy;
 import io.capstan.serving.session.User;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The commands that log a connection in, and choose its protocol, database and consistency.
 final class ConnectionCommands {
@@ -81,6 +79,7 @@ final class ConnectionCommands {
         client.user = client.remote.certifiedUser().orElse(null);
         client.isResp3 = client.readsNearby = false;
         client.name = "";
+        client.repliesToSkip = 0;
         return new Reply.Status("RESET");
     }
 

@@ -7,7 +7,6 @@ import io.capstan.redis.command.Keys;
 import io.capstan.redis.command.Words;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
-
 import java.util.List;
 import java.util.function.BiFunction;
 
@@ -27,12 +26,15 @@ record LocalCommand(Command signature, BiFunction<Client, Words, Promise<Bytes>>
 
     static LocalCommand encoding(
             String name, int arity, BiFunction<Client, Words, Promise<Bytes>> action) {
+        return new LocalCommand(signature(name, arity), action);
+    }
+
+    static Command signature(String name, int arity) {
         Command.Handler never =
                 _ -> {
                     throw RedisError.of(name + " needs a connection");
                 };
-        return new LocalCommand(
-                Command.reads(name, arity, Keys.NONE, never).with(Command.Flag.LOCAL), action);
+        return Command.reads(name, arity, Keys.NONE, never).with(Command.Flag.LOCAL);
     }
 
     /// An error is a reply.

@@ -11,9 +11,6 @@ import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.GatewaySession;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,6 +19,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// What all sessions of a node share.
 public final class RedisNode {
@@ -54,11 +52,7 @@ public final class RedisNode {
     private static Map<String, List<LocalCommand>> localCommands() {
         Map<String, List<LocalCommand>> groups = new LinkedHashMap<>();
         groups.put("transactions", Transaction.commands());
-        groups.put("publish and subscribe", Subscriber.commands());
-        groups.put(
-                "connection",
-                Stream.concat(ConnectionCommands.all().stream(), ClientCommands.all().stream())
-                        .toList());
+        groups.put("connection", joined(ConnectionCommands.all(), ClientCommands.all()));
         groups.put("server", ServerCommands.all());
         return groups;
     }
@@ -77,7 +71,12 @@ public final class RedisNode {
                                 .noneMatch(other -> other.name().equals(each.signature().name())))
                             group.add(each.signature());
                 });
+        groups.merge("publish and subscribe", Subscriber.commands(), RedisNode::joined);
         return new CommandTable(groups);
+    }
+
+    private static <T> List<T> joined(List<T> one, List<T> other) {
+        return Stream.concat(one.stream(), other.stream()).toList();
     }
 
     public void start() {

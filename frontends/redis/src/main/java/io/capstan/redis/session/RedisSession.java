@@ -2,6 +2,7 @@ package io.capstan.redis.session;
 
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
+import io.capstan.core.time.HybridTime;
 import io.capstan.redis.cluster.Errors;
 import io.capstan.redis.cluster.Submission;
 import io.capstan.redis.command.Command;
@@ -17,15 +18,13 @@ import io.capstan.serving.GatewayNode;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.ConnectionEnded;
 import io.capstan.serving.session.GatewaySession;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One client's conversation.
 ///
@@ -43,13 +42,15 @@ final class RedisSession implements GatewaySession {
 
     private static final List<String> BEFORE_LOGIN = List.of("auth", "hello", "quit", "reset");
 
-    /// A request that has been read. It has a command or an error.
+    /// A request that has been read. It has a command or an error. Only those of the [Subscriber]
+    /// have the time of their arrival.
     private record Pending(
             List<Bytes> words,
             @Nullable Command command,
             @Nullable RedisError error,
             int bytes,
-            int credit) {}
+            int credit,
+            HybridTime arrival) {}
 
     private final Client client;
     private final RedisNode shared;
@@ -127,17 +128,20 @@ final class RedisSession implements GatewaySession {
     private Pending parse(RequestReader.Next next) {
         if (next instanceof RequestReader.Refused(RedisError error, boolean isFatal)) {
             isUnreadable = isFatal;
-            return new Pending(List.of(), null, error, 64, 0);
+            return new Pending(List.of(), null, error, 64, 0, HybridTime.ZERO);
         }
         RequestReader.Request request = (RequestReader.Request) next;
         List<Bytes> words = request.words();
         int bytes = Unit.bytesOf(words) + 32;
         try {
-            return new Pending(words, shared.commands().find(words), null, bytes, request.credit());
+            Command command = shared.commands().find(words);
+            HybridTime arrival =
+                    Subscriber.isOwn(command) ? shared.node.view().time() : HybridTime.ZERO;
+            return new Pending(words, command, null, bytes, request.credit(), arrival);
         } catch (RedisError error) {
             // A web page can make a browser post lines to this port.
             isUnreadable = List.of("post", "host:").contains(Texts.word(words.getFirst()));
-            return new Pending(words, null, error, bytes, request.credit());
+            return new Pending(words, null, error, bytes, request.credit(), HybridTime.ZERO);
         }
     }
 
@@ -159,8 +163,8 @@ final class RedisSession implements GatewaySession {
         isBusy = true;
         client.lastCommand = command.name();
         LocalCommand local = shared.local(command);
-        if (Subscriber.isJoinable(command))
-            whenDone(client.subscriber.run(this::subscriptions), all -> all.forEach(this::finish));
+        if (Subscriber.isOwn(command))
+            whenDone(client.subscriber.run(subscriptions()), all -> all.forEach(this::finish));
         else if (local != null) whenDone(local.run(client, first.words), this::finish);
         else if (command.is(Command.Flag.BLOCKS))
             whenDone(new BlockedCommand(client, command, first.words).run(), this::finish);
@@ -177,10 +181,10 @@ final class RedisSession implements GatewaySession {
         return command;
     }
 
-    private Iterator<Words> subscriptions() {
+    private Iterator<Subscriber.Request> subscriptions() {
         return pending.stream()
-                .takeWhile(each -> Subscriber.isJoinable(each.command))
-                .map(each -> new Words(each.words))
+                .takeWhile(each -> Subscriber.isOwn(each.command))
+                .map(each -> new Subscriber.Request(new Words(each.words), each.arrival))
                 .iterator();
     }
 
@@ -212,6 +216,7 @@ final class RedisSession implements GatewaySession {
         Command command = request.command;
         return command != null
                 && shared.local(command) == null
+                && !Subscriber.isOwn(command)
                 && !command.is(Command.Flag.BLOCKS)
                 && client.isAllowed(command, request.words);
     }
@@ -234,7 +239,9 @@ final class RedisSession implements GatewaySession {
         Pending request = pending.removeFirst();
         pendingBytes -= request.bytes;
         if (request.credit > 0) connection.release(request.credit);
-        if (!reply.isEmpty()) connection.write(reply);
+        boolean isSkipped = client.repliesToSkip > 0 && !Subscriber.isOwn(request.command);
+        if (client.repliesToSkip > 0) client.repliesToSkip--;
+        if (!isSkipped && !reply.isEmpty()) connection.write(reply);
         shared.commandsProcessed++;
         shared.node.count(
                 request.command == null ? "invalid" : request.command.name(),
@@ -245,7 +252,7 @@ final class RedisSession implements GatewaySession {
     private static GatewayNode.Ending endingOf(Bytes reply) {
         if (reply.isEmpty() || reply.at(0) != '-') return GatewayNode.Ending.DONE;
         if (Errors.has(reply, Errors.UNKNOWN)) return GatewayNode.Ending.UNKNOWN;
-        return Errors.has(reply, Errors.TRY_AGAIN) || Errors.has(reply, "OOM")
+        return Errors.isPassing(reply) || Errors.has(reply, "OOM")
                 ? GatewayNode.Ending.REFUSED
                 : GatewayNode.Ending.REJECTED;
     }

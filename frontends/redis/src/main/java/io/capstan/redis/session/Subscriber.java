@@ -4,26 +4,28 @@ import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireWriter;
-import io.capstan.redis.cluster.DatabaseTable;
+import io.capstan.redis.cluster.Errors;
 import io.capstan.redis.command.Command;
 import io.capstan.redis.command.Words;
 import io.capstan.redis.data.ChannelCommands;
 import io.capstan.redis.pubsub.Channels;
-import io.capstan.redis.pubsub.Topic;
 import io.capstan.redis.resp.Glob;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
+import io.capstan.redis.store.Topic;
 import io.capstan.serving.cluster.Cluster;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// A connection's subscriptions.
 final class Subscriber implements Channels.Subscriber {
@@ -36,82 +38,99 @@ final class Subscriber implements Channels.Subscriber {
     /// What a subscription takes in memory beside its name.
     private static final int TOPIC_OVERHEAD = 512;
 
-    private static final List<String> ALLOWED_IN_RESP2 =
-            List.of(
-                    "subscribe",
-                    "psubscribe",
-                    "unsubscribe",
-                    "punsubscribe",
-                    "ping",
-                    "quit",
-                    "reset");
+    /// No pipeline that waits in a session ends more subscriptions by name.
+    private static final int MAX_REMEMBERED_ENDS = 16_384;
 
-    /// A command whose `topics` have been counted. `confirm` makes it take effect, and gives its
-    /// reply.
-    private record Change(boolean begins, List<Topic> topics, Supplier<Bytes> confirm) {}
+    private static final List<String> ALLOWED_IN_RESP2 = List.of("ping", "quit", "reset");
+
+    /// A command that begins or ends subscriptions, and when the node has read it.
+    record Request(Words words, HybridTime arrival) {
+        String name() {
+            return words.word(0);
+        }
+
+        boolean begins() {
+            return !name().endsWith("unsubscribe");
+        }
+
+        Topic.Kind kind() {
+            return Topic.Kind.withPrefix(name().replaceFirst("(un)?subscribe$", ""));
+        }
+    }
+
+    /// A request whose `changed` topics have been counted, or that was refused.
+    private record Change(
+            Request request,
+            List<Topic> named,
+            List<Topic> changed,
+            @Nullable RedisError refusal) {}
 
     private final Client client;
     private final Set<Topic> topics = new LinkedHashSet<>();
-    private int patterns;
+    private final Map<Topic.Kind, Integer> counts = new TreeMap<>();
+
+    /// The hash codes of the topics that it has left last. It may have had their latest messages.
+    private final SequencedSet<Integer> ended = new LinkedHashSet<>();
+
+    private HybridTime lastEnd = HybridTime.ZERO;
     private long unsentBytes;
 
     Subscriber(Client client) {
         this.client = client;
     }
 
-    static List<LocalCommand> commands() {
-        return List.of(
-                command("subscribe", -2),
-                command("psubscribe", -2),
-                command("unsubscribe", -1),
-                command("punsubscribe", -1));
+    /// The session passes these commands to [#run].
+    static List<Command> commands() {
+        List<Command> all = new ArrayList<>();
+        for (Topic.Kind kind : Topic.Kind.values()) {
+            all.add(LocalCommand.signature(kind.prefix() + "subscribe", -2));
+            all.add(LocalCommand.signature(kind.prefix() + "unsubscribe", -1));
+        }
+        return all;
     }
 
-    private static LocalCommand command(String name, int arity) {
-        return LocalCommand.encoding(
-                name,
-                arity,
-                (client, words) -> client.subscriber.run(List.of(words)).map(List::getFirst));
-    }
-
-    /// Whether several such commands may be given to [#run] at once.
-    static boolean isJoinable(@Nullable Command command) {
-        return command != null && List.of("subscribe", "unsubscribe").contains(command.name());
+    static boolean isOwn(@Nullable Command command) {
+        return command != null && command.name().endsWith("subscribe");
     }
 
     boolean isActive() {
         return !topics.isEmpty();
     }
 
-    int count(boolean ofPatterns) {
-        return ofPatterns ? patterns : topics.size() - patterns;
+    int count(Topic.Kind kind) {
+        return counts.getOrDefault(kind, 0);
     }
 
     /// In RESP 2, a client could not tell other replies from messages.
     void requireAllowed(Command command) {
-        if (isActive() && !client.isResp3 && !ALLOWED_IN_RESP2.contains(command.name()))
+        if (isActive()
+                && !client.isResp3
+                && !isOwn(command)
+                && !ALLOWED_IN_RESP2.contains(command.name()))
             throw RedisError.of(
                     "Can't execute '"
                             + command.name()
                             + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
     }
 
-    /// Runs the first commands together, as far as they name different topics, and gives their
-    /// replies. Celery subscribes to a task's result and sends the task without waiting. If each
-    /// subscription of a long pipeline took its own way to the leader, the results would come
-    /// first.
-    Promise<List<Bytes>> run(Iterable<Words> commands) {
+    /// Runs the first requests together, as far as they name different channels, so that they share
+    /// the way to the leader. Gives their replies.
+    Promise<List<Bytes>> run(Iterator<Request> requests) {
         List<Change> changes = new ArrayList<>();
         Set<Topic> seen = new LinkedHashSet<>();
-        for (Words words : commands) {
-            List<Topic> named = named(words);
-            if (!changes.isEmpty()
-                    && (words.size() == 1 || named.stream().anyMatch(seen::contains))) break;
+        while (requests.hasNext()) {
+            Request request = requests.next();
+            List<Topic> named = named(request);
+            boolean goesFirst =
+                    request.words.size() == 1
+                            || request.kind() == Topic.Kind.PATTERN
+                            || named.stream().anyMatch(seen::contains);
+            if (goesFirst && !changes.isEmpty()) break;
             seen.addAll(named);
-            changes.add(prepare(words.word(0), named));
+            changes.add(prepare(request, named));
         }
         return settle(changes)
-                .map(_ -> changes.stream().map(change -> change.confirm.get()).toList())
+                .map(_ -> changes.stream().map(this::confirm).toList())
                 .recover(
                         RedisError.class,
                         error ->
@@ -121,111 +140,142 @@ final class Subscriber implements Channels.Subscriber {
                                                 .toList()));
     }
 
-    private List<Topic> named(Words words) {
-        boolean arePatterns = words.word(0).startsWith("p");
-        if (words.size() == 1)
-            return topics.stream().filter(topic -> topic.isPattern() == arePatterns).toList();
-        return words.from(1).stream().map(name -> new Topic(arePatterns, name.compact())).toList();
+    private List<Topic> named(Request request) {
+        Topic.Kind kind = request.kind();
+        if (request.words.size() == 1)
+            return topics.stream().filter(topic -> topic.kind() == kind).toList();
+        return request.words.from(1).stream().map(name -> new Topic(kind, name.compact())).toList();
     }
 
-    private Change prepare(String command, List<Topic> named) {
+    private Change prepare(Request request, List<Topic> named) {
+        boolean begins = request.begins();
+        List<Topic> changed =
+                named.stream()
+                        .filter(topic -> topics.contains(topic) != begins)
+                        .distinct()
+                        .toList();
         try {
-            return command.endsWith("unsubscribe")
-                    ? unsubscribe(command, named)
-                    : subscribe(command, named);
+            if (begins) admit(request.kind(), changed);
+            else client.connection.release(creditFor(changed));
         } catch (RedisError error) {
-            return new Change(false, List.of(), () -> client.encode(error.reply()));
+            return new Change(request, named, List.of(), error);
         }
+        client.shared.channels.count(changed, begins ? 1 : -1);
+        return new Change(request, named, changed, null);
     }
 
-    private Change subscribe(String command, List<Topic> named) {
-        List<Topic> added =
-                named.stream().filter(topic -> !topics.contains(topic)).distinct().toList();
+    private void admit(Topic.Kind kind, List<Topic> added) {
+        boolean arePatterns = kind == Topic.Kind.PATTERN;
         for (Topic topic : added) {
             ChannelCommands.requireFits(topic.name());
             client.require(
                     Privilege.READ,
                     client.database,
-                    topic.isPattern() ? Glob.prefixOf(topic.name()) : topic.name());
+                    arePatterns ? Glob.prefixOf(topic.name()) : topic.name());
         }
-        if (named.getFirst().isPattern() && patterns + added.size() > MAX_PATTERNS)
+        if (arePatterns && count(kind) + added.size() > MAX_PATTERNS)
             throw RedisError.of("a connection subscribes to at most " + MAX_PATTERNS + " patterns");
         if (!client.connection.reserve(creditFor(added))) throw RedisError.noMemory();
-        client.shared.channels.count(added, 1);
-        return new Change(true, added, () -> confirm(command, named, true));
-    }
-
-    private Change unsubscribe(String command, List<Topic> named) {
-        List<Topic> ended = named.stream().filter(topics::contains).distinct().toList();
-        client.connection.release(creditFor(ended));
-        client.shared.channels.count(ended, -1);
-        return new Change(
-                false,
-                ended,
-                () ->
-                        named.isEmpty()
-                                ? confirmation(command, Reply.NULL)
-                                : confirm(command, named, false));
     }
 
     private Promise<Promise.Nothing> settle(List<Change> changes) {
-        List<Topic> changed = changes.stream().flatMap(change -> change.topics.stream()).toList();
-        boolean begins = changes.stream().anyMatch(Change::begins);
-        if (!begins && changed.isEmpty()) return Promise.done();
-        Promise<Promise.Nothing> settled = client.shared.channels.settle(changed, client.database);
-        return begins
-                ? settled
-                : client.shared.within(Cluster.DEADLINE, settled, Promise.Nothing.NOTHING);
+        List<Topic> changed = changes.stream().flatMap(change -> change.changed.stream()).toList();
+        if (changed.isEmpty()) return Promise.done();
+        Promise<Promise.Nothing> settled =
+                client.shared.channels.settle(
+                        changed, client.database, changes.getFirst().request.arrival);
+        return client.shared
+                .within(Cluster.DEADLINE.multipliedBy(2), settled.map(_ -> true), false)
+                .map(hasSettled -> {
+                    if (!hasSettled)
+                        throw Errors.error(
+                                Errors.TRY_AGAIN,
+                                client.database.table().name() + " does not answer");
+                    return Promise.Nothing.NOTHING;
+                });
     }
 
     /// Subscriptions end even if the cluster does not answer.
     private Bytes failed(Change change, RedisError error) {
-        if (!change.begins) return change.confirm.get();
-        drop(change.topics);
+        if (!change.request.begins() || change.changed.isEmpty()) return confirm(change);
+        drop(change.changed);
         return client.encode(error.reply());
     }
 
-    private Bytes confirm(String command, List<Topic> named, boolean begins) {
+    private Bytes confirm(Change change) {
+        if (change.refusal != null) return client.encode(change.refusal.reply());
+        Request request = change.request;
+        if (change.named.isEmpty()) return confirmation(request, Reply.NULL);
         WireWriter out = new WireWriter();
-        for (Topic topic : named) {
-            if (begins) client.shared.channels.add(topic, this);
-            else client.shared.channels.remove(topic, this);
-            boolean hasChanged = begins ? topics.add(topic) : topics.remove(topic);
-            if (hasChanged && topic.isPattern()) patterns += begins ? 1 : -1;
-            out.raw(confirmation(command, Reply.of(topic.name())));
+        for (Topic topic : change.named) {
+            if (request.begins()) begin(topic);
+            else end(topic);
+            out.raw(confirmation(request, Reply.of(topic.name())));
         }
+        if (!request.begins()) return out.take();
+        for (Topic topic : change.changed)
+            if (request.arrival.isAfter(lastEnd) || !ended.contains(topic.hashCode()))
+                client.shared.channels.replay(
+                        topic,
+                        request.arrival,
+                        message -> {
+                            if (out.size() > MAX_UNSENT_BYTES) client.end();
+                            else if (mayRead(message)) out.raw(client.encode(message.push()));
+                        });
         return out.take();
     }
 
-    private Bytes confirmation(String command, Reply name) {
+    private void begin(Topic topic) {
+        if (!topics.add(topic)) return;
+        counts.merge(topic.kind(), 1, Integer::sum);
+        client.shared.channels.add(topic, this);
+    }
+
+    private void end(Topic topic) {
+        if (!topics.remove(topic)) return;
+        counts.merge(topic.kind(), -1, Integer::sum);
+        client.shared.channels.remove(topic, this);
+        lastEnd = client.shared.node.view().time();
+        ended.addLast(topic.hashCode());
+        if (ended.size() > MAX_REMEMBERED_ENDS) ended.removeFirst();
+    }
+
+    /// Redis counts sharded channels apart from the others.
+    private Bytes confirmation(Request request, Reply name) {
+        int sharded = count(Topic.Kind.SHARDED_CHANNEL);
+        int count =
+                request.kind() == Topic.Kind.SHARDED_CHANNEL ? sharded : topics.size() - sharded;
         return client.encode(
-                new Reply.Push(List.of(Reply.of(command), name, Reply.of(topics.size()))));
+                new Reply.Push(List.of(Reply.of(request.name()), name, Reply.of(count))));
     }
 
     private static int creditFor(Collection<Topic> topics) {
         return topics.stream().mapToInt(topic -> TOPIC_OVERHEAD + topic.name().length()).sum();
     }
 
-    private void drop(Collection<Topic> ended) {
-        client.connection.release(creditFor(ended));
-        if (!ended.isEmpty()) client.shared.channels.leave(this, ended);
+    private void drop(Collection<Topic> left) {
+        client.connection.release(creditFor(left));
+        if (!left.isEmpty()) client.shared.channels.leave(this, left);
     }
 
     /// Ends all subscriptions at once.
     void leave() {
-        drop(List.copyOf(topics));
-        topics.clear();
-        patterns = 0;
+        List<Topic> all = List.copyOf(topics);
+        all.forEach(this::end);
+        drop(all);
+    }
+
+    private boolean mayRead(Channels.Message message) {
+        return client.has(new Grant(Privilege.READ, message.table(), message.channel()));
     }
 
     @Override
-    public void deliver(DatabaseTable source, Bytes channel, List<Reply> parts) {
-        if (client.isEnding || !client.has(new Grant(Privilege.READ, source.name(), channel)))
-            return;
-        Bytes message = client.encode(new Reply.Push(parts));
-        unsentBytes = client.connection.isWritable() ? 0 : unsentBytes + message.length();
+    public void deliver(Channels.Message message) {
+        if (client.isEnding || !mayRead(message)) return;
+        Bytes encoded = client.encode(message.push());
+        unsentBytes = client.connection.isWritable() ? 0 : unsentBytes + encoded.length();
         if (unsentBytes > MAX_UNSENT_BYTES) client.end();
-        else client.connection.write(message);
+        else client.connection.write(encoded);
     }
 
     @Override

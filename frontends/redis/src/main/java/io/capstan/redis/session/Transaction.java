@@ -16,22 +16,19 @@ import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.RespWriter;
 import io.capstan.redis.store.Database;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A connection's `MULTI` and `WATCH`. The queued commands run as one [Unit]. Those of the session
 /// itself, such as `INFO`, run after it.
 final class Transaction {
     private static final List<String> NEVER_QUEUED =
             List.of("exec", "discard", "multi", "watch", "quit", "reset");
-    private static final List<String> REFUSED =
-            List.of("subscribe", "psubscribe", "unsubscribe", "punsubscribe", "auth", "hello");
+    private static final List<String> REFUSED = List.of("auth", "hello", "client|reply");
 
     /// What a queued word takes in memory beside its bytes.
     private static final int WORD_OVERHEAD = 48;
@@ -75,7 +72,8 @@ final class Transaction {
     }
 
     void add(Command command, List<Bytes> words) {
-        if (REFUSED.contains(command.name())) throw notAllowed(command.name());
+        if (REFUSED.contains(command.name()) || Subscriber.isOwn(command))
+            throw notAllowed(command.name());
         if (command.name().equals("select"))
             SessionSteps.requireSameDatabase(
                     new Words(words).integer(1), client.database.table().number());

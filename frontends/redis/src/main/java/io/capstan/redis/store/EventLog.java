@@ -2,8 +2,8 @@ package io.capstan.redis.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
-
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The latest [Event]s of a database. They commit with the change that causes them, so a gateway
 /// that follows them misses none in a failover.
@@ -28,17 +28,17 @@ public final class EventLog {
         return state.lastEvent;
     }
 
-    public void publish(Bytes channel, Bytes message) {
-        add(true, channel, message);
+    public void publish(Topic channel, Bytes message) {
+        add(channel.kind(), channel.name(), message);
     }
 
     void wake(Bytes key) {
-        add(false, key, Bytes.EMPTY);
+        add(null, key, Bytes.EMPTY);
     }
 
-    private void add(boolean isMessage, Bytes name, Bytes payload) {
-        Event event = new Event(storage.nextNumber(), isMessage, name, payload);
-        Bytes encoded = event.write(new WireWriter(24 + name.length() + payload.length())).take();
+    private void add(Topic.@Nullable Kind channel, Bytes name, Bytes payload) {
+        Event event = new Event(storage.nextNumber(), storage.rows.time(), channel, name, payload);
+        Bytes encoded = event.write(new WireWriter(32 + name.length() + payload.length())).take();
         events.get().put(Bytes.ofLong(event.position()), encoded);
         state.lastEvent = event.position();
         state.eventBytes += encoded.length();

@@ -51,10 +51,12 @@ public final class Notifications {
         if (storage.state.notifications == 0 || !isWanted(kind)) return;
         long database = storage.state.number;
         if (isWanted('K'))
-            events.publish(
-                    Texts.bytes("__keyspace@" + database + "__:").concat(key), Texts.bytes(event));
-        if (isWanted('E'))
-            events.publish(Texts.bytes("__keyevent@" + database + "__:" + event), key);
+            publish(Texts.bytes("__keyspace@" + database + "__:").concat(key), Texts.bytes(event));
+        if (isWanted('E')) publish(Texts.bytes("__keyevent@" + database + "__:" + event), key);
+    }
+
+    private void publish(Bytes channel, Bytes message) {
+        events.publish(new Topic(Topic.Kind.CHANNEL, channel), message);
     }
 
     private boolean isWanted(char letter) {

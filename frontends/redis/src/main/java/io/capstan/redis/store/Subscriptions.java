@@ -2,7 +2,6 @@ package io.capstan.redis.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
-
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,27 +44,27 @@ public final class Subscriptions {
         return until <= limit;
     }
 
-    public void set(long listener, boolean isPattern, Bytes name, long clients) {
-        Bytes key = entries(listener, isPattern).concat(name);
+    public void set(long listener, Topic topic, long clients) {
+        Bytes key = entries(listener, topic.kind()).concat(topic.name());
         if (clients == 0) tree.remove(key);
         else tree.put(key, Bytes.ofLong(clients));
     }
 
     /// The clients that have subscribed to exactly this channel.
-    public long subscribers(Bytes channel) {
+    public long subscribers(Topic channel) {
         long sum = 0;
         for (long listener : listeners()) {
-            Bytes clients = tree.get(entries(listener, false).concat(channel));
+            Bytes clients = tree.get(entries(listener, channel.kind()).concat(channel.name()));
             if (clients != null) sum += clients.longAt(0);
         }
         return sum;
     }
 
-    /// The channels or patterns, each with its number of clients.
-    public SortedMap<Bytes, Long> all(boolean arePatterns) {
+    /// The names of this kind, each with its number of clients.
+    public SortedMap<Bytes, Long> all(Topic.Kind kind) {
         SortedMap<Bytes, Long> all = new TreeMap<>();
         for (long listener : listeners()) {
-            Bytes prefix = entries(listener, arePatterns);
+            Bytes prefix = entries(listener, kind);
             for (Item item : under(prefix))
                 all.merge(
                         item.key().slice(prefix.length(), item.key().length()),
@@ -91,7 +90,7 @@ public final class Subscriptions {
         return new WireWriter(9).u8(1).i64(listener).take();
     }
 
-    private static Bytes entries(long listener, boolean arePatterns) {
-        return RowKeys.under(entries(listener), arePatterns ? 'p' : 'c');
+    private static Bytes entries(long listener, Topic.Kind kind) {
+        return new WireWriter(12).raw(entries(listener)).text(kind.prefix()).take();
     }
 }

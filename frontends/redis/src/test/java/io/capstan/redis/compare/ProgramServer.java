@@ -7,8 +7,6 @@ import io.capstan.redis.program.Events;
 import io.capstan.redis.program.Unit;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
-import io.capstan.redis.store.Event;
-
 import java.util.List;
 
 /// The shard program on rows in memory.
@@ -38,7 +36,7 @@ final class ProgramServer implements Server {
         Events events = Events.decode(output);
         position = events.until();
         return events.events().stream()
-                .filter(Event::isMessage)
+                .filter(event -> event.channel() != null)
                 .map(event -> Texts.of(event.name()) + " " + Texts.of(event.payload()))
                 .map(text -> text.substring(CHANNEL_PREFIX.length()))
                 .toList();

@@ -3,12 +3,11 @@ package io.capstan.redis.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.redis.SimulatedRedis;
-
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-
-import java.util.List;
-import java.util.stream.Stream;
 
 /// Waits, messages and outcomes in a cluster of three nodes.
 @Tag("slow")
@@ -118,6 +117,18 @@ class AcrossNodesTest {
         for (int i = 1; i <= 500; i++)
             assertThat(subscriber.read()).isEqualTo("[subscribe, task" + i + ", " + i + "]");
         assertThat(subscriber.read()).isEqualTo("[message, task500, done]");
+    }
+
+    @Test
+    void aSubscriptionThatWaitsItsTurnGetsTheMessagesSinceItsArrivalOnce() {
+        SimulatedRedis.Connection subscriber = redis.connect(follower);
+        subscriber.run("hello 3", "subscribe again");
+        subscriber.send("blpop q 2", "unsubscribe again", "subscribe again late", "ping");
+        redis.pass(1000);
+        producer.run("publish late 1", "publish again 2");
+        assertThat(Stream.generate(subscriber::read).limit(7).collect(Collectors.joining()))
+                .isEqualTo(
+                        "<message, again, 2>nil<unsubscribe, again, 0><subscribe, again, 1><subscribe, late, 2><message, late, 1>PONG");
     }
 
     @Test

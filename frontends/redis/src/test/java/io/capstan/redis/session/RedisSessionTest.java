@@ -7,13 +7,11 @@ import io.capstan.redis.data.ChannelCommands;
 import io.capstan.redis.data.SessionSteps;
 import io.capstan.redis.resp.RespWriter;
 import io.capstan.redis.resp.Texts;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 /// Framing, pipelines and transactions.
 class RedisSessionTest {
@@ -143,6 +141,28 @@ class RedisSessionTest {
                 .contains("proto, 3")
                 .endsWith("{f, v} | me");
         assertThat(client.run("hello 4")).startsWith("-NOPROTO");
+    }
+
+    @Test
+    void shardedChannelsHaveNamesOfTheirOwn() {
+        assertThat(client.run("psubscribe *", "ssubscribe a")).endsWith("[ssubscribe, a, 1]");
+        assertThat(redis.connect(1).run("spublish a x", "publish a y", "pubsub shardnumsub a"))
+                .isEqualTo("1 | 1 | [a, 1]");
+        assertThat(client.read() + client.read()).isEqualTo("[smessage, a, x][pmessage, *, a, y]");
+    }
+
+    @Test
+    void aClientCanDoWithoutReplies() {
+        client.send(
+                "client reply skip",
+                "incr n",
+                "incr n",
+                "client reply off",
+                "incr n",
+                "client reply on",
+                "get n");
+        assertThat(List.of(client.read(), client.read(), client.read()))
+                .containsExactly("2", "OK", "3");
     }
 
     @Test
