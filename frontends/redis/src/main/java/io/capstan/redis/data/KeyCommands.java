@@ -12,7 +12,6 @@ import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Notifications;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
 import java.util.ArrayList;
 import java.util.List;
 
@@ -123,8 +122,11 @@ public final class KeyCommands {
     private static Reply randomKey(Call call) {
         Database database = call.database();
         List<Value> found = new ArrayList<>();
-        if (database.size() > 0) database.scan(database.random() >>> 16, 1, found::add);
-        if (database.size() > 0 && found.isEmpty()) database.scan(0, 1, found::add);
+        long cursor = database.random() >>> 16;
+        for (int ends = 0; database.size() > 0 && found.isEmpty() && ends < 2; ) {
+            cursor = database.scan(cursor, 1, found::add);
+            if (cursor == 0) ends++;
+        }
         return found.isEmpty() ? Reply.NULL : Reply.of(found.getFirst().key());
     }
 

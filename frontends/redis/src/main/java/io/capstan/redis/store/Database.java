@@ -247,16 +247,15 @@ public final class Database {
     }
 
     /// Passes about `count` keys from the cursor on, and returns the next cursor, or 0. The values
-    /// are only for reading.
+    /// are only for reading. Expired and marked absent keys count, so a page may be empty.
     public long scan(long cursor, long count, Consumer<Value> visitor) {
         ScanPage page = new ScanPage(heads.prefix, cursor, count);
         if (page.isBeyondEnd()) return 0;
         heads.scan(
                 page.start(),
                 (row, value) -> {
-                    if (!value.exists() || value.isExpired()) return true;
                     if (!page.takes(row)) return false;
-                    visitor.accept(value);
+                    if (value.exists() && !value.isExpired()) visitor.accept(value);
                     return true;
                 });
         return page.next();

@@ -154,4 +154,12 @@ class DatabaseTest {
         assertThat(((Output.Rejected) output).answer().reply().utf8()).startsWith("-OOM");
         assertThat(db.run("keys *")).isEqualTo("[a]");
     }
+
+    @Test
+    void aScanCountsTheAbsentKeysThatItPasses() {
+        for (int i = 0; i < 100; i++) watch("absent" + i);
+        assertThat(db.run("scan 0")).matches("\\[[1-9]\\d*, \\[]]");
+        db.run("set k v");
+        assertThat(db.run("randomkey")).isEqualTo("k");
+    }
 }
