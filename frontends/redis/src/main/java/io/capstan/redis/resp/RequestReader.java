@@ -3,12 +3,12 @@ package io.capstan.redis.resp;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.serving.session.ClientConnection;
-
-import org.jspecify.annotations.Nullable;
-
+import io.capstan.serving.session.ConnectionEnded;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /// Cuts a connection's input into requests: arrays of bulk strings, or lines of words. A request
 /// that came in one piece is not copied.
@@ -27,6 +27,12 @@ public final class RequestReader {
 
     private static final int MAX_WORDS_BEFORE_LOGIN = 10;
 
+    /// [#readAhead] ends once it holds so many bytes.
+    private static final int MAX_AHEAD_BYTES = 64 << 20;
+
+    /// Input that was read ahead. Its credit is 0 if none was left.
+    private record Piece(Bytes bytes, int credit) {}
+
     /// What the input holds next.
     public sealed interface Next {}
 
@@ -37,6 +43,8 @@ public final class RequestReader {
     public record Refused(RedisError error, boolean isFatal) implements Next {}
 
     private final ClientConnection connection;
+    private final ArrayDeque<Piece> ahead = new ArrayDeque<>(0);
+    private int aheadBytes;
     private Bytes input = Bytes.EMPTY;
     private int at;
 
@@ -70,13 +78,38 @@ public final class RequestReader {
                     if (wordsLeft == 0 && (refusal != null || !words.isEmpty())) return finish();
                 input = input.slice(at, input.length());
                 at = 0;
-                Bytes more = connection.read();
+                Bytes more = ahead.isEmpty() ? connection.read() : takeAhead();
                 if (more.isEmpty()) return null;
                 input = input.isEmpty() ? more : input.concat(more);
             }
         } catch (RedisError malformed) {
             return new Refused(malformed, true);
         }
+    }
+
+    /// Keeps the input that has arrived for later calls of [#next]. Many clients send a whole
+    /// pipeline before they read a reply, and would otherwise wait for a session that waits for
+    /// them.
+    public void readAhead() {
+        try {
+            while (aheadBytes < MAX_AHEAD_BYTES
+                    && (ahead.isEmpty() || ahead.getLast().credit > 0)) {
+                Bytes more = connection.read();
+                if (more.isEmpty()) return;
+                int needed = more.length() + 2 * WORD_OVERHEAD;
+                ahead.add(new Piece(more.compact(), connection.reserve(needed) ? needed : 0));
+                aheadBytes += ahead.getLast().credit;
+            }
+        } catch (ConnectionEnded _) {
+            // The read after the last piece fails again.
+        }
+    }
+
+    private Bytes takeAhead() {
+        Piece piece = ahead.remove();
+        aheadBytes -= piece.credit;
+        connection.release(piece.credit);
+        return piece.bytes;
     }
 
     private Next finish() {

@@ -119,7 +119,10 @@ final class RedisSession implements GatewaySession {
                 if (next == null) return;
                 pending.add(parse(next));
                 pendingBytes += pending.getLast().bytes;
+                if (hasDeadline && client.user != null) connection.setDeadline(DEADLINE_MILLIS);
             }
+            if (!isUnreadable && client.user != null && !connection.isWritable())
+                requests.readAhead();
         } catch (ConnectionEnded _) {
             isUnreadable = client.hasStoppedSending = true;
         }

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class Transaction {
     private static final List<String> NEVER_QUEUED =
             List.of("exec", "discard", "multi", "watch", "quit", "reset");
-    private static final List<String> REFUSED = List.of("auth", "hello", "client|reply");
+
+    /// `FLUSHALL` would run last, and delete what the commands after it have written.
+    private static final List<String> REFUSED =
+            List.of("auth", "hello", "client|reply", "flushall");
 
     /// What a queued word takes in memory beside its bytes.
     private static final int WORD_OVERHEAD = 48;

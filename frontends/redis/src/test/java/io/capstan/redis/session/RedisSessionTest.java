@@ -183,4 +183,32 @@ class RedisSessionTest {
         assertThat(client.run("config get maxmemory-p*", "config set dir /"))
                 .startsWith("[maxmemory-policy, noeviction] | -ERR");
     }
+
+    @Test
+    void aTransactionRefusesFlushAll() {
+        assertThat(client.run("multi", "flushall", "set k 1", "exec")).contains("-EXECABORT");
+    }
+
+    @Test
+    void eachLargeRequestHasADeadlineOfItsOwn() {
+        String begin = "*3\r\n$3\r\nset\r\n$1\r\nk\r\n$20000\r\n";
+        client.socket.send(Texts.bytes(begin));
+        for (int i = 0; i < 3; i++) {
+            redis.pass(40_000);
+            client.socket.send(Texts.bytes("x".repeat(20_000) + "\r\n" + begin));
+            assertThat(client.read()).isEqualTo("OK");
+        }
+    }
+
+    @Test
+    void aPipelineThatIsReadAheadKeepsItsOrder() {
+        client.socket.setReading(false);
+        String padding = "x".repeat(10_000);
+        for (int i = 0; i < 200; i++) {
+            client.send("echo " + i + padding);
+            redis.pass(1);
+        }
+        client.socket.setReading(true);
+        for (int i = 0; i < 200; i++) assertThat(client.read()).isEqualTo(i + padding);
+    }
 }
