@@ -11,7 +11,6 @@ import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.GatewayCluster;
 import io.capstan.sim.gateway.TcpClient;
-
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -18,7 +18,6 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.ReplyReader;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
-
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -6,8 +6,8 @@ import io.capstan.lua.value.Budget;
 import io.capstan.lua.value.Table;
 import io.capstan.lua.value.TextBuffer;
 
-/// Writes values in the shortest form of MessagePack. A table is an array if its keys are exactly
-/// 1 to n; what MessagePack cannot express becomes nil.
+/// Writes values in the shortest form of MessagePack. A table is an array if its keys are exactly 1
+/// to n; what MessagePack cannot express becomes nil.
 final class MessagePackEncoder {
     /// Tables that nest more deeply become nil, as in Redis. That also ends cycles.
     private static final int MAX_DEPTH = 16;

@@ -1,7 +1,7 @@
 package io.capstan.lua.compiler;
 
-/// An expression whose last instruction is not yet chosen, because that depends on what follows:
-/// it may be read, assigned, or asked for several values.
+/// An expression whose last instruction is not yet chosen, because that depends on what follows: it
+/// may be read, assigned, or asked for several values.
 sealed interface Operand {
     /// One value, on the stack.
     record Pushed(Origin origin) implements Operand {}

@@ -12,8 +12,8 @@ import java.util.List;
 
 /// One run of a script: its globals, its budget and its calls. One thread uses it.
 ///
-/// Java recurses only where a builtin or a metamethod calls a function, and [#MAX_REENTRIES]
-/// bounds that. After a [BudgetExceeded] the machine cannot be used again.
+/// Java recurses only where a builtin or a metamethod calls a function, and [#MAX_REENTRIES] bounds
+/// that. After a [BudgetExceeded] the machine cannot be used again.
 public final class Machine {
     /// Nested calls from Java: `pcall`, metamethods, comparators, replacement functions. One more
     /// is the Lua error "C stack overflow".

@@ -18,7 +18,6 @@ import io.capstan.redis.store.Database;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.session.User;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -18,12 +18,10 @@ import io.capstan.redis.store.Database;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.session.User;
 import io.capstan.serving.store.OwnTable;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// This node's way to the table of one numbered database. The first command creates the table, so
 /// that a cluster which is about to be restored has none.

@@ -11,7 +11,6 @@ import io.capstan.core.request.Result;
 import io.capstan.redis.program.Events;
 import io.capstan.redis.store.Event;
 import io.capstan.serving.GatewayNode;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

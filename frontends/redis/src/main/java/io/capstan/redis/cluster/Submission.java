@@ -3,7 +3,6 @@ package io.capstan.redis.cluster;
 import io.capstan.redis.program.Unit;
 import io.capstan.redis.store.Database;
 import io.capstan.serving.session.User;
-
 import java.util.List;
 
 /// The next units of one connection. They run in their order, in one [Batch].

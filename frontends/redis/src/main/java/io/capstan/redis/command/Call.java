@@ -4,10 +4,8 @@ import io.capstan.core.Bytes;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.store.Database;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One command that runs at the shard, with its words and its database.
 public final class Call extends Words {

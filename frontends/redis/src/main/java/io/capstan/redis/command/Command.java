@@ -2,7 +2,6 @@ package io.capstan.redis.command;
 
 import io.capstan.core.Bytes;
 import io.capstan.redis.resp.Reply;
-
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Texts;
-
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

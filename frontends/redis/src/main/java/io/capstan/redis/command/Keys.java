@@ -2,12 +2,10 @@ package io.capstan.redis.command;
 
 import io.capstan.core.Bytes;
 import io.capstan.redis.resp.Numbers;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Where a command's keys are among its words, for grants and for `COMMAND`.
 ///

@@ -8,10 +8,8 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Type;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The cursor and options of `SCAN`, `HSCAN`, `SSCAN` and `ZSCAN`.
 public final class ScanOptions {

@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.redis.resp.Numbers;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Texts;
-
 import java.util.List;
 import java.util.OptionalLong;
 

@@ -9,7 +9,6 @@ import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Notifications;
 import io.capstan.redis.store.Value;
-
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -9,13 +9,11 @@ import io.capstan.redis.store.Members;
 import io.capstan.redis.store.Tree;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// One call of `HSCAN`, `SSCAN` or `ZSCAN`. Like Redis, it returns a small collection whole.
 public final class MemberScan {

@@ -11,15 +11,13 @@ import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Members;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The fields of a hash, or the members of a set. Each has the number of its insertion before its
 /// value, and the header has the next number. So a small collection is returned in the order that

@@ -8,7 +8,6 @@ import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Members;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;

@@ -2,7 +2,6 @@ package io.capstan.redis.data;
 
 import io.capstan.redis.command.Call;
 import io.capstan.redis.resp.Reply;
-
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -9,11 +9,9 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The pops that take from the first of several lists or sorted sets that exists, and may wait.
 ///

@@ -5,7 +5,6 @@ import io.capstan.redis.command.Call;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.store.Database;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,6 @@ import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
-
 import java.util.List;
 
 /// What a session needs from the shard for its own commands, and those of them that a script may

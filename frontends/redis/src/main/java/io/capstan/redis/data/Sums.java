@@ -3,7 +3,6 @@ package io.capstan.redis.data;
 import io.capstan.core.Bytes;
 import io.capstan.redis.resp.Numbers;
 import io.capstan.redis.resp.RedisError;
-
 import java.math.BigDecimal;
 
 /// The arithmetic of the commands that increment a string or a field.

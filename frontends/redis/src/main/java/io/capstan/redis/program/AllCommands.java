@@ -16,7 +16,6 @@ import io.capstan.redis.data.string.BitCommands;
 import io.capstan.redis.data.string.StringCommands;
 import io.capstan.redis.data.zset.SortedSetCommands;
 import io.capstan.redis.script.ScriptCommands;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,6 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.redis.command.Call;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.RespWriter;
-
 import java.util.List;
 
 /// What has become of a [Unit]. Replies are encoded for its client.

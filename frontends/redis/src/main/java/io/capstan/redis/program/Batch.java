@@ -4,7 +4,6 @@ import io.capstan.core.request.ProgramCall;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.redis.store.Database;
-
 import java.util.ArrayList;
 import java.util.List;
 

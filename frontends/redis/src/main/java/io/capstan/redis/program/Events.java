@@ -6,7 +6,6 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.redis.store.Event;
 import io.capstan.redis.store.EventLog;
-
 import java.util.ArrayList;
 import java.util.List;
 

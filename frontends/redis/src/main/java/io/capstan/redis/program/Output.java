@@ -3,7 +3,6 @@ package io.capstan.redis.program;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
-
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,6 @@
 package io.capstan.redis.resp;
 
 import io.capstan.core.Bytes;
-
 import java.util.function.LongConsumer;
 
 /// The patterns of `KEYS`, `SCAN` and `PSUBSCRIBE`: `*`, `?`, `[a-c]`, `[^a]` and `\`.

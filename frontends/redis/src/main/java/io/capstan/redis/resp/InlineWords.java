@@ -1,7 +1,6 @@
 package io.capstan.redis.resp;
 
 import io.capstan.core.Bytes;
-
 import java.util.ArrayList;
 import java.util.List;
 

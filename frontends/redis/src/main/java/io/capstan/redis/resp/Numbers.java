@@ -1,14 +1,12 @@
 package io.capstan.redis.resp;
 
 import io.capstan.core.Bytes;
-
-import org.jspecify.annotations.Nullable;
-
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and prints numbers as Redis does.
 public final class Numbers {

@@ -1,12 +1,10 @@
 package io.capstan.redis.resp;
 
 import io.capstan.core.Bytes;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The answer to a command, as RESP 3 types it. [RespWriter] reduces it for clients of RESP 2. A
 /// text holds one byte in each character ([Texts]).

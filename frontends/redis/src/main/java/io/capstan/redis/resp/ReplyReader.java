@@ -2,13 +2,11 @@ package io.capstan.redis.resp;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Decodes the replies that a server has written. It trusts their form.
 public final class ReplyReader {

@@ -2,7 +2,6 @@ package io.capstan.redis.resp;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
-
 import java.util.List;
 import java.util.function.LongConsumer;
 

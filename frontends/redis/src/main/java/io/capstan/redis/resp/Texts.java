@@ -1,7 +1,6 @@
 package io.capstan.redis.resp;
 
 import io.capstan.core.Bytes;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 

@@ -9,7 +9,6 @@ import io.capstan.lua.value.Values;
 import io.capstan.lua.vm.Arguments;
 import io.capstan.lua.vm.Builtin;
 import io.capstan.redis.resp.Reply;
-
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;

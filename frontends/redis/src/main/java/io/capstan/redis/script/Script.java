@@ -7,7 +7,6 @@ import io.capstan.lua.value.Budget;
 import io.capstan.lua.value.LuaError;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Texts;
-
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;

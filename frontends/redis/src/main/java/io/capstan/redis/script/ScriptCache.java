@@ -1,7 +1,6 @@
 package io.capstan.redis.script;
 
 import io.capstan.core.Bytes;
-
 import org.jspecify.annotations.Nullable;
 
 /// The scripts that this node has compiled last, newest first.

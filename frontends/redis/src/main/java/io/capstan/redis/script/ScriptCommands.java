@@ -8,7 +8,6 @@ import io.capstan.redis.command.Keys;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -13,7 +13,6 @@ import io.capstan.redis.command.Call;
 import io.capstan.redis.command.Command;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,10 +5,8 @@ import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Tree;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The scripts of one database, by their SHA-1.
 ///

@@ -8,7 +8,6 @@ import io.capstan.lua.value.Table;
 import io.capstan.redis.resp.Numbers;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
-
 import java.util.List;
 
 /// Converts the reply of a command to the value that a script sees, and charges the script for it.

@@ -8,7 +8,6 @@ import io.capstan.lua.value.Table;
 import io.capstan.lua.value.Values;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
-
 import java.util.ArrayList;
 import java.util.List;
 

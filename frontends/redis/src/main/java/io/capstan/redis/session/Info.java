@@ -9,7 +9,6 @@ import io.capstan.redis.command.Words;
 import io.capstan.redis.data.SessionSteps;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
-
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

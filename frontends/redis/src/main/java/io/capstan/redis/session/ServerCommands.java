@@ -18,7 +18,6 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
 import io.capstan.serving.session.User;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

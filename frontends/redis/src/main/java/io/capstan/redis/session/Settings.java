@@ -14,7 +14,6 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.RespWriter;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -11,7 +11,6 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.ReplyReader;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,6 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.program.ProgramRows;
-
 import java.util.function.BooleanSupplier;
 
 /// The queue of key ranges whose rows nothing refers to any more. So deleting a large collection,

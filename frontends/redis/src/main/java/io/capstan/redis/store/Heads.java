@@ -2,9 +2,6 @@ package io.capstan.redis.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -12,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// The head rows of one generation of keys, with the changes of the present run.
 final class Heads {

@@ -1,11 +1,9 @@
 package io.capstan.redis.store;
 
 import io.capstan.core.Bytes;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The fields of a hash, or the members of a set or sorted set, each with a value. They are the
 /// items of a sorted [Tree] whose keys begin with a zero byte, in the order of their hashes.

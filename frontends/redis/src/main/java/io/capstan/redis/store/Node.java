@@ -3,11 +3,9 @@ package io.capstan.redis.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A node of a [Tree]: a leaf with items, or an inner node with children.
 final class Node {

@@ -3,7 +3,6 @@ package io.capstan.redis.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
-
 import org.jspecify.annotations.Nullable;
 
 /// A tree that belongs to no key, and so has a row for its root. It is read when it is first used.

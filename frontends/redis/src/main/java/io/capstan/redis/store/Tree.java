@@ -3,14 +3,12 @@ package io.capstan.redis.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A sequence of items, as a B+ tree whose inner nodes count the items below each child. Finding an
 /// item by its key or its rank reads one page on each level, however many items there are or were.

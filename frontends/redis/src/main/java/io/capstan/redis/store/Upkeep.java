@@ -2,7 +2,6 @@ package io.capstan.redis.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.kernel.program.Deadline;
-
 import java.util.List;
 
 /// Ends a run that may write, and does the work that no client asks for: it removes expired keys,

@@ -3,7 +3,6 @@ package io.capstan.redis.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
-
 import org.jspecify.annotations.Nullable;
 
 /// What a key holds: a type, a short header and a [Tree], whose meanings the type's commands

@@ -1,7 +1,6 @@
 package io.capstan.redis.compare;
 
 import io.capstan.redis.resp.Texts;
-
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.redis.resp.Numbers;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
-
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;

@@ -2,7 +2,6 @@ package io.capstan.redis.compare;
 
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
-
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -5,7 +5,6 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.ReplyReader;
 import io.capstan.redis.resp.RespWriter;
 import io.capstan.redis.resp.Texts;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.RespWriter;
 import io.capstan.redis.resp.Texts;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

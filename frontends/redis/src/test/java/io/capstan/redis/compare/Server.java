@@ -1,7 +1,6 @@
 package io.capstan.redis.compare;
 
 import io.capstan.redis.resp.Reply;
-
 import java.util.List;
 
 /// One side of the comparison. It announces all changes of keys.

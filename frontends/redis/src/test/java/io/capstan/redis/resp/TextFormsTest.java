@@ -2,9 +2,8 @@ package io.capstan.redis.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /// Numbers and patterns, with results that Valkey gives too.
 class TextFormsTest {

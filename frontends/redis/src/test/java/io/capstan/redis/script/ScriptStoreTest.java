@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.redis.TestDatabase;
 import io.capstan.redis.resp.Texts;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class ScriptStoreTest {
     private final TestDatabase database = new TestDatabase();

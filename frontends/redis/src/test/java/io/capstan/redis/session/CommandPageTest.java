@@ -3,9 +3,6 @@ package io.capstan.redis.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.redis.command.Command;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 
 /// Keeps the manual's table of commands true. With `-Dcapstan.rewrite=true` it updates the page.
 class CommandPageTest {

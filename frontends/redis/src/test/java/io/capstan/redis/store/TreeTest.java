@@ -6,15 +6,13 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.kernel.program.RowsInMemory;
 import io.capstan.kernel.program.ShardPrograms;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 
 /// Compares trees with lists and maps, over many runs of a program that each store their pages.
 class TreeTest {

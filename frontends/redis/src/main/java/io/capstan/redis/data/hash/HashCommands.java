@@ -14,13 +14,11 @@ import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Type;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The commands on hashes, whose fields are [NumberedMembers].
 public final class HashCommands {

@@ -11,7 +11,6 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.store.Tree;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -12,7 +12,6 @@ import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Tree;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
 import java.util.ArrayList;
 import java.util.List;
 

@@ -12,7 +12,6 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Type;
-
 import java.util.ArrayList;
 import java.util.List;
 

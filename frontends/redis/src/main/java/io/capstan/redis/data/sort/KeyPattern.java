@@ -7,7 +7,6 @@ import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
 import org.jspecify.annotations.Nullable;
 
 /// The operand of `BY` or `GET`: `weight_*` names a string for each element, `user_*->age` a field

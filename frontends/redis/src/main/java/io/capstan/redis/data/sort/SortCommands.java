@@ -15,12 +15,10 @@ import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// `SORT` and `SORT_RO`. `ALPHA` compares bytes, as Redis does in the locale `C`.
 public final class SortCommands {

@@ -4,11 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.redis.command.Keys;
 import io.capstan.redis.command.Words;
 import io.capstan.redis.resp.RedisError;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The words of `SORT` and `SORT_RO` after the key.
 final class SortOptions {

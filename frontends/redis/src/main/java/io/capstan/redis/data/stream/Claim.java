@@ -2,7 +2,6 @@ package io.capstan.redis.data.stream;
 
 import io.capstan.core.Bytes;
 import io.capstan.redis.resp.Reply;
-
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,7 +4,6 @@ import io.capstan.redis.command.Call;
 import io.capstan.redis.command.Command;
 import io.capstan.redis.command.Keys;
 import io.capstan.redis.resp.Reply;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

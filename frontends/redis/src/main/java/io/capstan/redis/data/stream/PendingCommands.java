@@ -9,7 +9,6 @@ import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Item;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

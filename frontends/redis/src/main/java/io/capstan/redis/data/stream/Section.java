@@ -3,13 +3,11 @@ package io.capstan.redis.data.stream;
 import io.capstan.core.Bytes;
 import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Tree;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The items of a stream's tree whose keys begin with `prefix`. Counting them reads none of them.
 record Section(Tree tree, Bytes prefix) {

@@ -7,11 +7,9 @@ import io.capstan.redis.command.Keys;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The commands on the entries of streams, and the list of all commands on streams.
 public final class StreamCommands {

@@ -9,11 +9,9 @@ import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A stream. Its counters are the header of its value. Its entries, groups, consumers and pending
 /// entries are [Section]s of the value's tree.

@@ -2,7 +2,6 @@ package io.capstan.redis.data.stream;
 
 import io.capstan.redis.command.Call;
 import io.capstan.redis.resp.RedisError;
-
 import org.jspecify.annotations.Nullable;
 
 /// The options that `XADD` and `XTRIM` share.

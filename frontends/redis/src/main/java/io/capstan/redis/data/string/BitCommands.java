@@ -7,11 +7,9 @@ import io.capstan.redis.command.Keys;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.store.Database;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The commands on the bits of strings. Bit 0 is the highest bit of the first byte.
 public final class BitCommands {

@@ -5,13 +5,11 @@ import io.capstan.redis.command.Call;
 import io.capstan.redis.resp.Numbers;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
-
-import org.jspecify.annotations.Nullable;
-
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /// `BITFIELD`: integers of any width at any bit of a string.
 final class BitFields {

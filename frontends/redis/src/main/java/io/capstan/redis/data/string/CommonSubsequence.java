@@ -7,7 +7,6 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,7 +4,6 @@ import io.capstan.redis.command.Call;
 import io.capstan.redis.data.ExpiryCommands;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.store.Value;
-
 import java.util.List;
 
 /// The options of `SET` and `GETEX`.

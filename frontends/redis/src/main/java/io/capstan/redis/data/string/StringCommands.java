@@ -13,7 +13,6 @@ import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Notifications;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
 import java.util.ArrayList;
 import java.util.List;
 

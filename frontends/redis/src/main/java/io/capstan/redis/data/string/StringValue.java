@@ -6,10 +6,8 @@ import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The bytes of a string. A short string is the header of its value. A long one has its length
 /// there, and chunks in the tree, so that reading or writing a range costs only that range. Bytes

@@ -3,7 +3,6 @@ package io.capstan.redis.data.zset;
 import io.capstan.redis.command.Call;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -8,7 +8,6 @@ import io.capstan.redis.data.Counts;
 import io.capstan.redis.resp.Numbers;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

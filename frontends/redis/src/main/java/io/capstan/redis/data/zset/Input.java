@@ -5,10 +5,8 @@ import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Members;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A sorted set, or a set whose scores are all 1, that a [Combination] reads.
 record Input(Value value, double weight) {

@@ -5,7 +5,6 @@ import io.capstan.redis.command.Call;
 import io.capstan.redis.data.Ranks;
 import io.capstan.redis.resp.Numbers;
 import io.capstan.redis.resp.RedisError;
-
 import java.util.function.Function;
 
 /// The three ways to name a range of a sorted set. Each comes down to [Ranks].

@@ -6,11 +6,9 @@ import io.capstan.redis.command.Keys;
 import io.capstan.redis.data.Ranks;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The commands that read, count, copy and remove a range of a sorted set.
 final class RangeCommands {

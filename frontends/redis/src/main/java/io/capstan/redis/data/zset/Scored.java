@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.redis.command.Call;
 import io.capstan.redis.data.Pairs;
 import io.capstan.redis.resp.Reply;
-
 import java.util.List;
 
 /// A member of a sorted set with its score, in the order of the set.

@@ -9,12 +9,10 @@ import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Members;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A sorted set. Its tree has two items for each member: first come the [Members] with their
 /// scores, and then the keys 0x01, score, member. So a rank is an offset into the second half.

@@ -18,7 +18,6 @@ import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Type;
 import io.capstan.redis.store.Value;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

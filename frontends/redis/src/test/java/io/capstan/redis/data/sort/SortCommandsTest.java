@@ -6,11 +6,9 @@ import io.capstan.core.Bytes;
 import io.capstan.redis.TestDatabase;
 import io.capstan.redis.program.AllCommands;
 import io.capstan.redis.resp.Texts;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class SortCommandsTest {
     private static List<String> keysOf(String line) {

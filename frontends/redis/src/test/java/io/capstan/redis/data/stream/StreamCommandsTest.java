@@ -7,11 +7,9 @@ import io.capstan.redis.TestDatabase;
 import io.capstan.redis.program.Answer;
 import io.capstan.redis.program.Unit;
 import io.capstan.redis.resp.Texts;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class StreamCommandsTest {
     private final TestDatabase redis = new TestDatabase();

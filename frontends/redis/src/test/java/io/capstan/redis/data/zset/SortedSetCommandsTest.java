@@ -3,7 +3,6 @@ package io.capstan.redis.data.zset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.redis.TestDatabase;
-
 import org.junit.jupiter.api.Test;
 
 class SortedSetCommandsTest {
