@@ -1,7 +1,9 @@
 package io.capstan.backup.job;
 
+import io.capstan.backup.BackupException;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.SavedRow;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
@@ -64,6 +66,20 @@ final class GatewayRestore {
 
     static boolean opens(SavedTable saved, SavedRow row) {
         return row.routingKey().equals(LoadingMark.KEY) && hasKeysOfRedis(saved);
+    }
+
+    static boolean isLoadingMark(SavedTable saved, SavedRow row) {
+        return opens(saved, row)
+                && row.values().stream().anyMatch(value -> value.bytes().equals(LoadingMark.VALUE));
+    }
+
+    /// Such a table would stay closed after its restore.
+    static void requireWhole(SavedTable saved, BackupLocation location) {
+        if (hasKeysOfRedis(saved)
+                && saved.read(location).filter(row -> isLoadingMark(saved, row)).next() != null)
+            throw new BackupException(
+                    "%s was saved while it was being restored, and has only a part of its keys; nothing was changed. Choose another backup or time",
+                    saved.name());
     }
 
     private static boolean hasKeysOfRedis(SavedTable saved) {

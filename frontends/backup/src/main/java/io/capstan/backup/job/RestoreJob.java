@@ -24,7 +24,6 @@ import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.kernel.program.Deadline;
-import io.capstan.kernel.program.LoadingMark;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StoredCatalog;
@@ -142,6 +141,7 @@ public final class RestoreJob {
             throw new BackupException(
                     "%s needs cluster version %d; nothing was changed. Upgrade all nodes, then run: capstan upgrade finish",
                     saved.groupName(), version);
+        GatewayRestore.requireWhole(saved, target);
         TableEntry table = existing.get(name);
         policies.put(name, table == null ? options.newPolicy(saved, nodes) : table.policy());
         String shown = databaseOf(name).map(db -> db.shownName(name)).orElse(name);
@@ -192,8 +192,7 @@ public final class RestoreJob {
                 name,
                 saved,
                 (current, wanted) -> {
-                    if (GatewayRestore.opens(saved, current)
-                            && valueBytes(current).contains(LoadingMark.VALUE)) return;
+                    if (GatewayRestore.isLoadingMark(saved, current)) return;
                     if (!current.isDeleted()
                             && !valueBytes(wanted).containsAll(valueBytes(current)))
                         throw hasOtherData(name);

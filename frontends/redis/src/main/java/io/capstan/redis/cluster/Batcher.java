@@ -75,7 +75,7 @@ public final class Batcher {
 
     /// Runs one command that does not block, for the gateway itself. It fails with a [RedisError].
     public Promise<Reply> call(User user, Database.Mode mode, List<Bytes> words) {
-        return submit(new Submission(user, mode, true, List.of(Unit.of(words, false))))
+        return submit(Submission.of(user, mode, true, Unit.of(words, false)))
                 .map(answers -> {
                     Reply reply = ReplyReader.decode(answers.getFirst().reply());
                     if (reply instanceof Reply.Failure(String text)) throw new RedisError(text);
@@ -151,10 +151,11 @@ public final class Batcher {
         } else if (mayConcernOneUnit(failure) && batch.size() > 1) {
             for (Waiting each : batch) send(List.of(each));
         } else if (mayConcernOneUnit(failure) && batch.getFirst().submission.units().size() > 1) {
+            Submission whole = batch.getFirst().submission;
             send(
                     List.of(
                             new Waiting(
-                                    batch.getFirst().submission.first(1),
+                                    whole.first(whole.units().size() / 2),
                                     batch.getFirst().answers)));
         } else {
             fail(batch, Errors.of(failure.outcome(), mayHaveWritten));

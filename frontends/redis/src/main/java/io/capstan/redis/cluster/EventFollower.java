@@ -76,23 +76,24 @@ public final class EventFollower {
             if (isRunning) pollLater();
             return;
         }
+        long awaited = barriers.stream().mapToLong(Barrier::position).max().orElse(0);
         node.cluster()
                 .submit(
                         entry.get().id(),
                         Consistency.LINEARIZABLE,
                         new Query.Program(Events.after(position), WAIT_MILLIS))
-                .whenDone(this::answered, RequestFailure.class, _ -> pollLater());
+                .whenDone(done -> answered(done, awaited), RequestFailure.class, _ -> pollLater());
     }
 
     private void pollLater() {
         var _ = node.loop().schedule(RETRY_DELAY, this::poll);
     }
 
-    private void answered(Outcome.Done done) {
+    private void answered(Outcome.Done done, long awaited) {
         node.loop().execute(this::poll);
         if (!(done.result() instanceof Result.ProgramOutput(Bytes output)) || output.isEmpty()) {
             // A barrier beyond the latest event is of a history that a restore has ended.
-            release(Long.MAX_VALUE);
+            release(awaited);
             return;
         }
         Events events = Events.decode(output);

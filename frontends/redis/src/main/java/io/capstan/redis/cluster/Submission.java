@@ -7,12 +7,20 @@ import java.util.List;
 
 /// The next units of one connection. They run in their order, in one [Batch].
 ///
-/// @param freesSpace whether all its writes only delete, pop or trim
-public record Submission(User user, Database.Mode mode, boolean freesSpace, List<Unit> units) {
+/// @param freeingUnits so many of the first units only read, delete, pop or trim
+public record Submission(User user, Database.Mode mode, int freeingUnits, List<Unit> units) {
     /// A batch takes no further unit once it has so many units or bytes.
     public static final int MAX_UNITS = 256;
 
     public static final int MAX_BYTES = 256 << 10;
+
+    public static Submission of(User user, Database.Mode mode, boolean freesSpace, Unit unit) {
+        return new Submission(user, mode, freesSpace ? 1 : 0, List.of(unit));
+    }
+
+    boolean freesSpace() {
+        return freeingUnits >= units.size();
+    }
 
     int bytes() {
         int bytes = 0;
@@ -21,10 +29,10 @@ public record Submission(User user, Database.Mode mode, boolean freesSpace, List
     }
 
     Submission first(int count) {
-        return new Submission(user, mode, freesSpace, units.subList(0, count));
+        return new Submission(user, mode, freeingUnits, units.subList(0, count));
     }
 
     Submission asCommand() {
-        return new Submission(user, Database.Mode.COMMAND, freesSpace, units);
+        return new Submission(user, Database.Mode.COMMAND, freeingUnits, units);
     }
 }

@@ -8,6 +8,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.redis.cluster.DatabaseLink;
 import io.capstan.redis.cluster.EventFollower;
+import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Event;
@@ -37,6 +38,11 @@ public final class Channels {
     /// A subscription waits only so long for a database that its client has not selected.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+    /// Each message is matched against every pattern of every node, so a node takes only so many.
+    private static final int MAX_PATTERNS = 4_096;
+
+    private static final int MAX_PATTERN_BYTES = 256 << 10;
+
     /// What a subscriber gets, and the table in which it was published.
     public record Message(String table, Bytes channel, Reply.Push push) {}
 
@@ -55,11 +61,13 @@ public final class Channels {
     /// Also the subscriptions that are about to begin, but not those about to end.
     private final Map<Topic, Integer> counts = new LinkedHashMap<>();
 
+    private int countedPatterns;
+    private int countedPatternBytes;
+
     public Channels(GatewayNode node, List<DatabaseLink> links) {
         this.node = node;
-        long listener = node.loop().randomLong();
         for (DatabaseLink link : links) {
-            sources.add(new Source(link, new Registration(node.loop(), link, listener, counts)));
+            sources.add(new Source(link, new Registration(node.loop(), link, counts)));
             link.events().add(sources.getLast());
         }
     }
@@ -72,8 +80,27 @@ public final class Channels {
 
     /// Counts subscriptions that begin (`change` is 1) or end (-1). Then call [#settle].
     public void count(Collection<Topic> topics, int change) {
-        for (Topic topic : topics)
+        for (Topic topic : topics) {
+            int before = counts.size();
             counts.merge(topic, change, (was, more) -> was + more == 0 ? null : was + more);
+            int growth = topic.kind() == Topic.Kind.PATTERN ? counts.size() - before : 0;
+            countedPatterns += growth;
+            countedPatternBytes += growth * topic.name().length();
+        }
+    }
+
+    public void requireRoomFor(List<Topic> wanted) {
+        List<Topic> added =
+                wanted.stream().filter(pattern -> !counts.containsKey(pattern)).toList();
+        long bytes = added.stream().mapToLong(pattern -> pattern.name().length()).sum();
+        if (countedPatterns + added.size() > MAX_PATTERNS
+                || countedPatternBytes + bytes > MAX_PATTERN_BYTES)
+            throw RedisError.of(
+                    "the clients of a node subscribe to at most "
+                            + MAX_PATTERNS
+                            + " different patterns with "
+                            + MAX_PATTERN_BYTES
+                            + " bytes");
     }
 
     /// Tells all databases the counts of these topics, and ends once their earlier messages have

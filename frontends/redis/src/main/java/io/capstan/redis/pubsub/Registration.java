@@ -33,20 +33,24 @@ final class Registration {
 
     private static final int MAX_BYTES = 32 << 10;
 
+    /// If more ended subscriptions wait for a database that does not answer, the node registers
+    /// anew, and lets its old entries lapse.
+    private static final int MAX_UNSENT_ENDS = 16_384;
+
     private final GatewayLoop loop;
     private final DatabaseLink link;
-    private final long listener;
     private final Map<Topic, Integer> counts;
     private final Set<Topic> changed = new LinkedHashSet<>();
     private List<Promise<Long>> waiting = new ArrayList<>();
     private Runnable cancelTimer = () -> {};
+    private long listener;
     private boolean isSending;
 
     /// `counts` has the node's clients for each topic.
-    Registration(GatewayLoop loop, DatabaseLink link, long listener, Map<Topic, Integer> counts) {
+    Registration(GatewayLoop loop, DatabaseLink link, Map<Topic, Integer> counts) {
         this.loop = loop;
         this.link = link;
-        this.listener = listener;
+        listener = loop.randomLong();
         this.counts = counts;
     }
 
@@ -98,6 +102,10 @@ final class Registration {
 
     private void failed(List<Topic> topics, RedisError error) {
         changed.addAll(topics);
+        if (changed.size() > counts.size() + MAX_UNSENT_ENDS) {
+            listener = loop.randomLong();
+            changed.clear();
+        }
         isSending = false;
         sendAfter(RETRY_DELAY);
         for (Promise<Long> each : take(waiting.size())) each.fail(error);

@@ -38,9 +38,13 @@ final class ScriptStore {
     private record Usage(long scripts, long bytes) {}
 
     private final Tree tree;
+    private final long maxLoadedBytes;
+    private final long maxKeptBytes;
 
     ScriptStore(Database database) {
         tree = database.scripts();
+        maxLoadedBytes = database.limitBytes(MAX_LOADED_BYTES);
+        maxKeptBytes = database.limitBytes(MAX_KEPT_BYTES);
     }
 
     @Nullable Bytes source(String sha) {
@@ -54,7 +58,7 @@ final class ScriptStore {
         tree.put(Texts.bytes(PLACE + sha), place);
         tree.put(Texts.bytes(SOURCE + sha), source);
         Usage usage = count(KEPT_USAGE, 1, source.length());
-        while (usage.scripts > MAX_KEPT_SCRIPTS || usage.bytes > MAX_KEPT_BYTES)
+        while (usage.scripts > MAX_KEPT_SCRIPTS || usage.bytes > maxKeptBytes)
             usage = removeKept(Texts.of(tree.at(tree.rankOf(QUEUE)).value()));
     }
 
@@ -62,12 +66,12 @@ final class ScriptStore {
         boolean isKept = tree.get(Texts.bytes(PLACE + sha)) != null;
         if (!isKept && source(sha) != null) return;
         Usage usage = usage(LOADED_USAGE);
-        if (usage.scripts >= MAX_LOADED_SCRIPTS || usage.bytes + source.length() > MAX_LOADED_BYTES)
+        if (usage.scripts >= MAX_LOADED_SCRIPTS || usage.bytes + source.length() > maxLoadedBytes)
             throw RedisError.of(
                     "a database holds at most "
                             + MAX_LOADED_SCRIPTS
                             + " loaded scripts with "
-                            + MAX_LOADED_BYTES
+                            + maxLoadedBytes
                             + " bytes; use EVAL, or remove them with SCRIPT FLUSH");
         if (isKept) removeKept(sha);
         tree.put(Texts.bytes(SOURCE + sha), source);

@@ -97,7 +97,7 @@ final class BlockedCommand implements Waiters.Waiter {
 
     private void proceed() {
         if (isAttempting || isOver) return;
-        if (client.hasLeft()) abandon();
+        if (!client.mayWait()) abandon();
         else if (lastReply != null) finish(lastReply);
         else if (isWoken)
             retry(command.is(Command.Flag.WRITES) ? Database.Mode.COMMAND : Database.Mode.QUERY);
@@ -119,7 +119,7 @@ final class BlockedCommand implements Waiters.Waiter {
         Call.Origin origin = timeoutReply == null ? Call.Origin.CLIENT : Call.Origin.RETRY;
         Unit unit = new Unit(origin, client.isResp3, List.of(words), List.of());
         database.batcher()
-                .submit(new Submission(client.user(), mode, command.freesSpace(), List.of(unit)))
+                .submit(Submission.of(client.user(), mode, command.freesSpace(), unit))
                 .whenDone(answers -> answered(answers.getFirst()));
     }
 

@@ -15,6 +15,7 @@ import io.capstan.redis.store.Database;
 import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.ConnectionEnded;
 import io.capstan.serving.session.User;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,11 +76,18 @@ final class Client {
         connection.wake();
     }
 
+    /// Whether no reply can be expected to reach it. That is not so if only the node ends the
+    /// session.
     boolean hasLeft() {
-        return isEnding
-                || hasStoppedSending
-                || connection.isCancelled()
-                || connection.endReason() != null;
+        ConnectionEnded.Reason reason = connection.endReason();
+        return hasStoppedSending
+                || (reason == null
+                        ? connection.isCancelled()
+                        : reason == ConnectionEnded.Reason.CLOSED);
+    }
+
+    boolean mayWait() {
+        return !isEnding && !hasLeft();
     }
 
     Database.Mode readMode() {

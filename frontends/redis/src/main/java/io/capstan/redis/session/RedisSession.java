@@ -82,7 +82,7 @@ final class RedisSession implements GatewaySession {
             fail(defect);
         }
         isAdvancing = false;
-        if (client.blocked != null && client.hasLeft()) client.blocked.stop(null);
+        if (client.blocked != null && !client.mayWait()) client.blocked.stop(null);
         boolean needsDeadline = client.user == null || requests.holdsCredit();
         if (needsDeadline != hasDeadline)
             connection.setDeadline(needsDeadline ? DEADLINE_MILLIS : ClientConnection.NO_DEADLINE);
@@ -123,8 +123,9 @@ final class RedisSession implements GatewaySession {
             }
             if (!isUnreadable && client.user != null && !connection.isWritable())
                 requests.readAhead();
-        } catch (ConnectionEnded _) {
-            isUnreadable = client.hasStoppedSending = true;
+        } catch (ConnectionEnded ended) {
+            isUnreadable = true;
+            client.hasStoppedSending = ended.reason() == ConnectionEnded.Reason.CLOSED;
         }
     }
 
@@ -195,7 +196,7 @@ final class RedisSession implements GatewaySession {
     private Submission submission() {
         List<Unit> units = new ArrayList<>();
         boolean writes = false;
-        boolean freesSpace = true;
+        int freeingUnits = 0;
         int bytes = 0;
         for (Pending each : pending) {
             bytes += each.bytes;
@@ -205,13 +206,13 @@ final class RedisSession implements GatewaySession {
                             || !mayFollow(each))) break;
             Command command = Objects.requireNonNull(each.command);
             writes |= command.is(Command.Flag.WRITES);
-            freesSpace &= command.freesSpace();
+            if (freeingUnits == units.size() && command.freesSpace()) freeingUnits++;
             units.add(Unit.of(each.words, client.isResp3));
         }
         return new Submission(
                 client.user(),
                 writes ? Database.Mode.COMMAND : client.readMode(),
-                freesSpace,
+                freeingUnits,
                 units);
     }
 

@@ -32,9 +32,6 @@ final class Subscriber implements Channels.Subscriber {
     /// A client that lags behind its messages by more is disconnected.
     private static final long MAX_UNSENT_BYTES = 32 << 20;
 
-    /// Each message is matched against every pattern, so a connection has at most so many.
-    private static final int MAX_PATTERNS = 1_000;
-
     /// What a subscription takes in memory beside its name.
     private static final int TOPIC_OVERHEAD = 512;
 
@@ -113,7 +110,7 @@ final class Subscriber implements Channels.Subscriber {
                             + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
     }
 
-    /// Runs the first requests together, as far as they name different channels, so that they share
+    /// Runs the first requests together, as far as they name different topics, so that they share
     /// the way to the leader. Gives their replies.
     Promise<List<Bytes>> run(Iterator<Request> requests) {
         List<Change> changes = new ArrayList<>();
@@ -122,9 +119,7 @@ final class Subscriber implements Channels.Subscriber {
             Request request = requests.next();
             List<Topic> named = named(request);
             boolean goesFirst =
-                    request.words.size() == 1
-                            || request.kind() == Topic.Kind.PATTERN
-                            || named.stream().anyMatch(seen::contains);
+                    request.words.size() == 1 || named.stream().anyMatch(seen::contains);
             if (goesFirst && !changes.isEmpty()) break;
             seen.addAll(named);
             changes.add(prepare(request, named));
@@ -173,8 +168,7 @@ final class Subscriber implements Channels.Subscriber {
                     client.database,
                     arePatterns ? Glob.prefixOf(topic.name()) : topic.name());
         }
-        if (arePatterns && count(kind) + added.size() > MAX_PATTERNS)
-            throw RedisError.of("a connection subscribes to at most " + MAX_PATTERNS + " patterns");
+        if (arePatterns) client.shared.channels.requireRoomFor(added);
         if (!client.connection.reserve(creditFor(added))) throw RedisError.noMemory();
     }
 

@@ -31,7 +31,7 @@ final class Transaction {
 
     /// `FLUSHALL` would run last, and delete what the commands after it have written.
     private static final List<String> REFUSED =
-            List.of("auth", "hello", "client|reply", "flushall");
+            List.of("auth", "hello", "client|reply", "config|set", "flushall");
 
     /// What a queued word takes in memory beside its bytes.
     private static final int WORD_OVERHEAD = 48;
@@ -189,7 +189,7 @@ final class Transaction {
         Unit unit = new Unit(Call.Origin.TRANSACTION, client.isResp3, commands, watches);
         return client.database
                 .batcher()
-                .submit(new Submission(client.user(), mode, freesSpace, List.of(unit)))
+                .submit(Submission.of(client.user(), mode, freesSpace, unit))
                 .map(List::getFirst);
     }
 

@@ -102,6 +102,11 @@ public final class Database {
         return scripts.get();
     }
 
+    /// A limit for scripts, which is lower in a memory table.
+    public long limitBytes(long onDisk) {
+        return storage.limitBytes(onDisk);
+    }
+
     public Subscriptions subscriptions() {
         return new Subscriptions(subscriptions.get(), storage);
     }

@@ -58,8 +58,7 @@ public final class EventLog {
     /// When the oldest event should go; the greatest number if there is none.
     long trimAtMillis() {
         if (state.eventBytes == 0) return Long.MAX_VALUE;
-        if (state.eventBytes > (state.roomBytes == 0 ? MAX_BYTES : 2 * state.roomBytes))
-            return storage.nowMillis();
+        if (state.eventBytes > storage.limitBytes(MAX_BYTES)) return storage.nowMillis();
         return events.get().at(0).key().longAt(0) / 1000 + MAX_AGE_MILLIS;
     }
 

@@ -52,6 +52,11 @@ final class Storage {
         rows.put(key, value);
     }
 
+    /// What no eviction removes may take only a part of a memory table.
+    long limitBytes(long onDisk) {
+        return state.roomBytes == 0 ? onDisk : Math.min(onDisk, 2 * state.roomBytes);
+    }
+
     long writtenBytes() {
         return writtenBytes;
     }

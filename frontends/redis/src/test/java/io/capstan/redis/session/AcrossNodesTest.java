@@ -83,6 +83,15 @@ class AcrossNodesTest {
     }
 
     @Test
+    void aStoppingNodeStillSendsTheJobThatItHasPopped() {
+        producer.run("rpush q a");
+        redis.crash(leader, 60_000);
+        SimulatedRedis.Connection worker = blocked("blpop q 0");
+        redis.connect(follower).run("client kill type normal");
+        assertThat(worker.read() + worker.read()).isEqualTo("[q, a]closed");
+    }
+
+    @Test
     void aWriteWithoutAMajorityIsUnknownAndOnlyReadonlyReadsGoOn() {
         SimulatedRedis.Connection client = redis.connect(leader);
         for (int place = 1; place <= 3; place++) if (place != leader) redis.crash(place, 80_000);

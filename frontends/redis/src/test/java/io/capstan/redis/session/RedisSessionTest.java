@@ -166,6 +166,25 @@ class RedisSessionTest {
     }
 
     @Test
+    void aFullDiskTakesTheDeletionsAtTheBeginningOfAPipeline() {
+        client.run("mset a 1 b 2");
+        redis.cluster.world().node(1).devices().disk().reportFree(1 << 19);
+        redis.pass(2000);
+        assertThat(client.run("del a", "set c 3", "del b")).matches("1 \\| -OOM .* \\| 1");
+    }
+
+    @Test
+    void aNodeTakesOnlySoManyBytesOfPatterns() {
+        for (int i = 0; i < 32; i++) client.run("psubscribe " + i + "x".repeat(8_000));
+        SimulatedRedis.Connection other = redis.connect(1);
+        assertThat(other.run("psubscribe " + "y".repeat(8_000)))
+                .startsWith("-ERR the clients of a node");
+        client.socket.close();
+        redis.pass(100);
+        assertThat(other.run("psubscribe " + "y".repeat(8_000))).startsWith("[psubscribe");
+    }
+
+    @Test
     void clientsCannotSendTheGatewaysOwnCommands() {
         assertThat(client.run(ChannelCommands.LISTEN + " 1")).startsWith("-ERR unknown command");
         assertThat(client.run("eval \"return redis.call('" + SessionSteps.SIZES + "')\" 0"))
