@@ -34,7 +34,9 @@ final class ScriptRun {
 
     private static final int BYTES_PER_UNIT = 128;
 
-    private static final int COMMAND_STEPS = 20;
+    /// A command takes about as long as so many steps. So an endless loop of commands ends by this
+    /// budget too, and as soon.
+    private static final int COMMAND_STEPS = 200;
 
     private final Call call;
     private final boolean mayWrite;
