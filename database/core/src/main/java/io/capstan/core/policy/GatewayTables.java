@@ -60,7 +60,7 @@ public final class GatewayTables {
                             + policy.decisiveOption()
                             + " runs none; use replication=raft");
         return whyOneShard(table, true)
-                .filter(_ -> policy.shards() > 1)
+                .filter(why -> policy.shards() > 1)
                 .map(why -> why + "; use shards=1");
     }
 
