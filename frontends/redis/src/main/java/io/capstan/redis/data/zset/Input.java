@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 record Input(Value value, double weight) {
     static Input open(Database database, Bytes key) {
         Value value = database.find(key);
-        boolean isPlain = value != null && value.type() == Type.SET;
-        return new Input(isPlain ? value : database.open(key, Type.ZSET), 1);
+        if (value != null && value.type() == Type.SET) return new Input(value, 1);
+        return new Input(database.open(key, Type.ZSET), 1);
     }
 
     private boolean isPlain() {
