@@ -19,11 +19,9 @@ import io.capstan.kernel.protocol.LeadershipRefusals;
 import io.capstan.redis.cluster.Errors;
 import io.capstan.sql.store.KvException;
 import io.capstan.sqlstore.StoreFailures;
-
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 /// Takes every error code through every front end. A row has the SQLSTATE, CQL's error for a write,
 /// DynamoDB's error and etcd's gRPC status.

@@ -87,8 +87,12 @@ final class JobQueue implements Program {
                 switch (style) {
                     case BRPOP -> "BRPOP " + key + " " + waitMillis / 1000.0;
                     case BLMOVE ->
-                            "BLMOVE %s %s RIGHT LEFT %s"
-                                    .formatted(key, unfinished, waitMillis / 1000.0);
+                            "BLMOVE "
+                                    + key
+                                    + " "
+                                    + unfinished
+                                    + " RIGHT LEFT "
+                                    + waitMillis / 1000.0;
                     case XREADGROUP ->
                             "XREADGROUP GROUP g c COUNT 1 BLOCK "
                                     + waitMillis
