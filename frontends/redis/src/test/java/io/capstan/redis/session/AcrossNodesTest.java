@@ -192,12 +192,10 @@ class AcrossNodesTest {
     @Test
     void aSubscriberThatNeverReadsIsDisconnected() {
         SimulatedRedis.Connection deaf = redis.connect(follower);
-        deaf.run("subscribe news");
+        for (int stars = 1; stars <= 270; stars++) deaf.run("psubscribe " + "*".repeat(stars));
         deaf.socket.setReading(false);
-        for (int i = 0; i < 36; i++) {
-            producer.sendWords("publish", "news", "x".repeat(1 << 20));
-            producer.read();
-        }
+        producer.sendWords("publish", "news", "x".repeat(128 << 10));
+        assertThat(producer.read()).isEqualTo("270");
         redis.pass(1000);
         assertThat(producer.run("publish news more")).isEqualTo("0");
     }
