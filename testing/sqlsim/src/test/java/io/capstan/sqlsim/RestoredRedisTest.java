@@ -1,0 +1,103 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Row;
+import io.capstan.kernel.program.LoadingMark;
+import io.capstan.node.Protocols;
+import io.capstan.sqlsim.process.SqlProcess;
+import io.capstan.sqlsim.program.MemoryLocation;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// What a restore does to Redis's databases. Plain rows stand for their keys and their state.
+@Tag("slow")
+class RestoredRedisTest extends SimulatedSqlCases {
+    private static final Bytes KEY = Bytes.ofLong(0).concat(Bytes.utf8("d"));
+    private static final Bytes SAVED = Bytes.utf8("saved");
+
+    private final MemoryLocation files = new MemoryLocation();
+    private final Progress progress = new Progress(0, _ -> {});
+    private SqlProcess process;
+    private CapstanClient client;
+
+    @BeforeEach
+    void startClient() {
+        process = startProcess(1);
+        client = process.client();
+    }
+
+    private void with(Runnable work) {
+        on(
+                process,
+                () -> {
+                    work.run();
+                    return true;
+                });
+    }
+
+    private Table create(String name, String... options) {
+        Map<String, String> all = new TreeMap<>(Map.of("shards", "1", "partitioning", "prefix"));
+        for (String pair : options) all.put(pair.split("=", 2)[0], pair.split("=", 2)[1]);
+        client.createTable(name, Protocols.REGISTRY.parse(all).orElseThrow());
+        return client.table(name);
+    }
+
+    /// As a command does, it changes a key and the state.
+    private static void write(Table database, Bytes value) {
+        database.put(KEY, value);
+        database.put(LoadingMark.KEY, value);
+    }
+
+    private Optional<Bytes> read(String database, Bytes key) {
+        return client.table(database).get(key).map(Row::value);
+    }
+
+    private List<SavedTable> backUp() {
+        return new BackupJob(client, files, progress)
+                .run(new TableSelection(List.of("redis.*")), Optional.empty(), Optional.empty())
+                .tables();
+    }
+
+    private RestoreJob prepare(List<SavedTable> backup, boolean replace) {
+        var options =
+                new RestoreOptions(
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        replace,
+                        false,
+                        Protocols.REGISTRY);
+        return RestoreJob.prepare(client, files, backup, options, progress);
+    }
+
+    @Test
+    void whatIsSavedDuringARestoreCannotBeRestored() {
+        with(() -> {
+            Table database = create("redis.0");
+            write(database, SAVED);
+            List<SavedTable> whole = backUp();
+            database.put(LoadingMark.KEY, LoadingMark.VALUE);
+            List<SavedTable> partial = backUp();
+            assertThatThrownBy(() -> prepare(partial, true))
+                    .hasMessageContaining("redis.0 was saved while it was being restored");
+            prepare(whole, false).run();
+            assertThat(read("redis.0", LoadingMark.KEY)).contains(SAVED);
+        });
+    }
+}
