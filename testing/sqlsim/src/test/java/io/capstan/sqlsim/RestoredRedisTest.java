@@ -12,8 +12,12 @@ import io.capstan.backup.job.RestoreOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Row;
 import io.capstan.kernel.program.LoadingMark;
+import io.capstan.kernel.program.ProgramRows;
+import io.capstan.kernel.program.RedisFlush;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.node.Protocols;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
@@ -30,11 +34,25 @@ import org.junit.jupiter.api.Test;
 class RestoredRedisTest extends SimulatedSqlCases {
     private static final Bytes KEY = Bytes.ofLong(0).concat(Bytes.utf8("d"));
     private static final Bytes SAVED = Bytes.utf8("saved");
+    private static final Bytes LATER = Bytes.utf8("later");
+    private static final String[] IN_MEMORY = {"durability=memory", "max_bytes=1MiB"};
 
     private final MemoryLocation files = new MemoryLocation();
     private final Progress progress = new Progress(0, _ -> {});
     private SqlProcess process;
     private CapstanClient client;
+
+    @Override
+    void startWorld() {
+        world.runShardProgramsWith(
+                ShardPrograms.BUILT_IN.with(RedisFlush.CALL.kind(), RestoredRedisTest::flush));
+        super.startWorld();
+    }
+
+    private static Bytes flush(Bytes arguments, ProgramRows rows) {
+        rows.delete(KEY);
+        return Bytes.EMPTY;
+    }
 
     @BeforeEach
     void startClient() {
@@ -98,6 +116,44 @@ class RestoredRedisTest extends SimulatedSqlCases {
                     .hasMessageContaining("redis.0 was saved while it was being restored");
             prepare(whole, false).run();
             assertThat(read("redis.0", LoadingMark.KEY)).contains(SAVED);
+        });
+    }
+
+    @Test
+    void databasesInMemoryAreEmptiedAndKeepTheirTables() {
+        with(() -> {
+            write(create("redis.1", IN_MEMORY), SAVED);
+            List<SavedTable> backup = backUp();
+            write(create("redis.2", IN_MEMORY), LATER);
+            List<TableEntry> before = client.tables();
+            prepare(backup, true).run();
+            assertThat(backup.getFirst().rows()).isZero();
+            assertThat(client.tables()).isEqualTo(before);
+            assertThat(List.of(read("redis.1", KEY), read("redis.2", KEY)))
+                    .containsOnly(Optional.empty());
+        });
+    }
+
+    @Test
+    void withoutReplaceNoRowOfADatabaseInMemoryIsDeleted() {
+        with(() -> {
+            Table database = create("redis.1", IN_MEMORY);
+            RestoreJob job = prepare(backUp(), false);
+            write(database, LATER);
+            job.run();
+            assertThat(read("redis.1", KEY)).contains(LATER);
+        });
+    }
+
+    @Test
+    void aDatabaseInMemoryThatAClientCreatesAsDurableEndsTheRestore() {
+        with(() -> {
+            create("redis.1", IN_MEMORY);
+            List<SavedTable> backup = backUp();
+            client.dropTable("redis.1");
+            RestoreJob job = prepare(backup, true);
+            create("redis.1");
+            assertThatThrownBy(job::run).hasMessageContaining("durability");
         });
     }
 }

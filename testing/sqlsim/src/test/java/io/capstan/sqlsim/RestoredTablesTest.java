@@ -170,21 +170,6 @@ class RestoredTablesTest extends SimulatedSqlCases {
     }
 
     @Test
-    void aDatabaseOfRedisInMemoryIsRestoredWithoutItsKeys() {
-        with(client -> {
-            create(client, "redis.0", "partitioning=prefix").put(KEY, KEY);
-            create(client, "redis.1", "partitioning=prefix durability=memory max_bytes=1MiB")
-                    .put(KEY, KEY);
-            Manifest backup = backUp(client);
-            client.table("redis.0").delete(KEY);
-            restore(client, backup);
-            assertThat(backup.rows()).isOne();
-            assertThat(client.table("redis.0").get(KEY)).isPresent();
-            assertThat(client.table("redis.1").get(KEY)).isEmpty();
-        });
-    }
-
-    @Test
     void aDurableDatabaseOfRedisIsNotRestoredIntoMemory() {
         with(client -> {
             create(client, "redis.0", "partitioning=prefix").put(KEY, KEY);

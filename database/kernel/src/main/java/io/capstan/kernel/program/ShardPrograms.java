@@ -23,7 +23,7 @@ public final class ShardPrograms {
                     .with(RangePrograms.DELETE, RangePrograms.DELETION)
                     .with(RangePrograms.COUNT, RangePrograms.COUNTING);
 
-    private static final int FIRST_OF_REDIS = 64;
+    static final int FIRST_OF_REDIS = 64;
     private static final int LAST_OF_REDIS = 79;
 
     private final SortedMap<Integer, ShardProgram> byKind;

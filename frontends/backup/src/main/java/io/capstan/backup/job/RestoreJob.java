@@ -2,6 +2,7 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.CurrentRows;
+import io.capstan.backup.cluster.RedisDatabase;
 import io.capstan.backup.cluster.RestoredPartitions;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.Snapshot;
@@ -135,6 +136,15 @@ public final class RestoreJob {
         return GatewayRestore.surplus(existing.values(), tables);
     }
 
+    private boolean isRedisInMemory(String name) {
+        return Snapshot.omitsRows(Objects.requireNonNull(existing.get(name)));
+    }
+
+    private void discard(String name) {
+        if (isRedisInMemory(name)) new RedisDatabase(client.table(name)).flush();
+        else client.dropTable(name);
+    }
+
     private void check(String name, SavedTable saved, int nodes) {
         int version = saved.needs().clusterVersion();
         if (version > 0 && Snapshot.clusterVersion(client) < version)
@@ -159,10 +169,8 @@ public final class RestoreJob {
         if (!options.replace()) requireNoOtherData(name, saved);
     }
 
-    /// No write can take back a cell with a later timestamp. And an eviction must not meet a
-    /// half-deleted key of Redis.
+    /// No write can take back a cell with a later timestamp.
     private boolean isCreatedAnew(TableEntry table) {
-        if (Snapshot.omitsRows(table)) return options.replace();
         return options.replace()
                 && table.policy()
                         .quorum()
@@ -274,7 +282,7 @@ public final class RestoreJob {
         tables.keySet().forEach(name -> placements.addEntries(name, progress));
         tables.forEach(this::writeRows);
         awaitClocks();
-        if (options.replace()) surplusTables().forEach(client::dropTable);
+        if (options.replace()) surplusTables().forEach(this::discard);
         GatewayRestore.finish(client, tables);
         databases.values().forEach(database -> database.publish(placements::withPresentPlacement));
         isIncomplete = false;
@@ -330,6 +338,11 @@ public final class RestoreJob {
                 create(name);
         }
         existing.putAll(existingTables());
+        // A gateway's client may have created a table since the checks.
+        tables.forEach((name, saved) -> {
+            if (saved.gateway().isPresent())
+                requireSameKind(Objects.requireNonNull(existing.get(name)), saved);
+        });
     }
 
     private void create(String name) {
@@ -342,6 +355,10 @@ public final class RestoreJob {
     /// Deadlines go first and come last, so that none runs its program on a half-restored
     /// partition. The row that opens a database of Redis comes with them.
     private void writeRows(String name, SavedTable saved) {
+        if (saved.omitsRows()) {
+            if (options.replace()) new RedisDatabase(client.table(name)).flush();
+            return;
+        }
         TablePolicy policy = policyOf(name);
         boolean hasDeadlines = policy.keepsPrefixes() && policy.runsPrograms();
         Predicate<SavedRow> isDeadline = row -> hasDeadlines && Deadline.isKey(row.routingKey());
@@ -389,7 +406,9 @@ public final class RestoreJob {
     }
 
     private void countAbandoned(RestoreChanges into) {
-        if (options.replace()) into.droppedTables.addAll(surplusTables());
+        if (options.replace())
+            for (String name : surplusTables())
+                if (!isRedisInMemory(name)) into.droppedTables.add(name);
         for (DatabaseRestore database : databases.values()) {
             into.droppedTables.addAll(database.droppedTables());
             into.returningTables.addAll(database.returningTables());

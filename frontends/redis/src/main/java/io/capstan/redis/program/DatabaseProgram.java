@@ -6,6 +6,7 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.program.ProgramRows;
+import io.capstan.kernel.program.RedisFlush;
 import io.capstan.kernel.program.ShardProgram;
 import io.capstan.redis.command.BudgetExceeded;
 import io.capstan.redis.command.Call;
@@ -65,6 +66,8 @@ public final class DatabaseProgram implements ShardProgram {
         Upkeep upkeep = new Upkeep(new Database(rows, Database.Mode.COMMAND));
         if (step == UPKEEP) {
             upkeep.deadlinePassed();
+        } else if (step == RedisFlush.STEP) {
+            upkeep.database().flush();
         } else if (step == EVICT) {
             List<Bytes> victims = new ArrayList<>();
             while (in.remaining() > 0) victims.add(in.bytes());

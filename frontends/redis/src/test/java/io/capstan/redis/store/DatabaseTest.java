@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
 import io.capstan.kernel.program.LoadingMark;
+import io.capstan.kernel.program.RedisFlush;
 import io.capstan.redis.TestDatabase;
 import io.capstan.redis.command.Call;
 import io.capstan.redis.data.SessionSteps;
@@ -140,6 +141,14 @@ class DatabaseTest {
                 .allMatch(reply -> reply.startsWith("-LOADING "));
         db.shard.rows().put(state.key(), state);
         assertThat(db.run("llen a")).isEqualTo("500");
+    }
+
+    @Test
+    void aRestoreDeletesAllKeysInOneStepThatAFullTableTakes() {
+        fill("a", 500);
+        db.shard.command(RedisFlush.CALL);
+        assertThat(db.run("dbsize") + db.run("llen a")).isEqualTo("00");
+        assertThat(new DatabaseProgram().freesSpace(RedisFlush.CALL.arguments())).isTrue();
     }
 
     @Test
