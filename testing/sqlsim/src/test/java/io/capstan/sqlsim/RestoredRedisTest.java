@@ -3,6 +3,7 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.job.BackupJob;
@@ -154,6 +155,32 @@ class RestoredRedisTest extends SimulatedSqlCases {
             RestoreJob job = prepare(backup, true);
             create("redis.1");
             assertThatThrownBy(job::run).hasMessageContaining("durability");
+        });
+    }
+
+    @Test
+    void withoutReplaceAWriteAfterTheChecksEndsTheRestoreAndStays() {
+        with(() -> {
+            write(create("redis.0"), SAVED);
+            List<SavedTable> backup = backUp();
+            client.dropTable("redis.0");
+            RestoreJob job = prepare(backup, false);
+            write(create("redis.0"), LATER);
+            assertThatThrownBy(job::run).hasMessageContaining("a client has written to redis.0");
+            assertThat(read("redis.0", LoadingMark.KEY)).contains(LATER);
+        });
+    }
+
+    @Test
+    void allDatabasesAreClosedBeforeTheFirstIsWritten() {
+        with(() -> {
+            write(create("redis.0"), SAVED);
+            write(create("redis.1"), SAVED);
+            List<SavedTable> backup = backUp();
+            RestoreJob job = prepare(backup, true);
+            backup.getFirst().files().forEach(file -> files.delete(file.name()));
+            assertThatThrownBy(job::run).isInstanceOf(BackupException.class);
+            assertThat(read("redis.1", LoadingMark.KEY)).contains(LoadingMark.VALUE);
         });
     }
 }

@@ -1,9 +1,15 @@
 package io.capstan.backup.cluster;
 
+import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
 import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.Row;
+import io.capstan.kernel.program.LoadingMark;
 import io.capstan.kernel.program.RedisFlush;
+import java.util.Optional;
 
 /// A database of Redis that a restore changes while its clients may be connected.
 public record RedisDatabase(Table table) {
@@ -12,5 +18,20 @@ public record RedisDatabase(Table table) {
     public void flush() {
         BlockingRequests.await(
                 table.command(new Command.Program(Requests.UNNUMBERED, RedisFlush.CALL)));
+    }
+
+    /// The row that commands change with their keys, or the [LoadingMark]. Empty before the first.
+    public Optional<Bytes> state() {
+        return table.get(LoadingMark.KEY, ReadOptions.at(Consistency.LINEARIZABLE)).map(Row::value);
+    }
+
+    /// It refuses all commands from now on, until its saved state is back.
+    public void close() {
+        table.put(LoadingMark.KEY, LoadingMark.VALUE);
+    }
+
+    /// False, and it stays open, if a command has changed it since it had this [#state].
+    public boolean closeIfUnchanged(Optional<Bytes> state) {
+        return table.compareAndSet(LoadingMark.KEY, state, LoadingMark.VALUE);
     }
 }

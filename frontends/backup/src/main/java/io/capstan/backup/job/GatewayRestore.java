@@ -58,12 +58,7 @@ final class GatewayRestore {
                 .toList();
     }
 
-    /// A database of Redis refuses all commands from now on, until the row that [#opens] it is
-    /// back.
-    static void close(Table table, SavedTable saved) {
-        if (hasKeysOfRedis(saved)) table.put(LoadingMark.KEY, LoadingMark.VALUE);
-    }
-
+    /// Whether the row takes the place of the mark that has closed a database of Redis.
     static boolean opens(SavedTable saved, SavedRow row) {
         return row.routingKey().equals(LoadingMark.KEY) && hasKeysOfRedis(saved);
     }
@@ -82,7 +77,7 @@ final class GatewayRestore {
                     saved.name());
     }
 
-    private static boolean hasKeysOfRedis(SavedTable saved) {
+    static boolean hasKeysOfRedis(SavedTable saved) {
         return saved.gateway().filter("redis"::equals).isPresent() && !saved.omitsRows();
     }
 

@@ -68,6 +68,9 @@ public final class RestoreJob {
     private final Map<String, TablePolicy> policies = new TreeMap<>();
     private final Map<String, DatabaseRestore> databases = new TreeMap<>();
 
+    /// The state that each database of Redis had before its rows were checked, if any.
+    private final Map<String, Bytes> checkedStates = new TreeMap<>();
+
     private final PlacementRestore placements;
     private final RestoreChanges changes = new RestoreChanges();
     private long writtenRows;
@@ -141,7 +144,7 @@ public final class RestoreJob {
     }
 
     private void discard(String name) {
-        if (isRedisInMemory(name)) new RedisDatabase(client.table(name)).flush();
+        if (isRedisInMemory(name)) redis(name).flush();
         else client.dropTable(name);
     }
 
@@ -166,7 +169,10 @@ public final class RestoreJob {
         requireSameKind(table, saved);
         if (isCreatedAnew(table)) placements.planNew(name, shown, policyOf(name), placement);
         else placements.planExisting(table, shown, placement);
-        if (!options.replace()) requireNoOtherData(name, saved);
+        if (options.replace()) return;
+        if (GatewayRestore.hasKeysOfRedis(saved))
+            redis(name).state().ifPresent(state -> checkedStates.put(name, state));
+        requireNoOtherData(name, saved);
     }
 
     /// No write can take back a cell with a later timestamp.
@@ -278,6 +284,7 @@ public final class RestoreJob {
         isIncomplete = true;
         databases.values().forEach(database -> database.live().beginOverwriting());
         createTables();
+        tables.forEach(this::closeRedis);
         GatewayRestore.begin(client, tables);
         tables.keySet().forEach(name -> placements.addEntries(name, progress));
         tables.forEach(this::writeRows);
@@ -311,6 +318,21 @@ public final class RestoreJob {
             if (TableSelection.nameFor(table).equals(name) && existing.containsKey(table))
                 requireNoOtherData(table, saved);
         });
+    }
+
+    /// All are closed before the first row is written, so that none acknowledges a write meanwhile
+    /// that the restore then deletes.
+    private void closeRedis(String name, SavedTable saved) {
+        if (!GatewayRestore.hasKeysOfRedis(saved)) return;
+        if (options.replace()) redis(name).close();
+        else if (!redis(name).closeIfUnchanged(Optional.ofNullable(checkedStates.get(name))))
+            throw new BackupException(
+                    "a client has written to %s since the restore began. Stop the clients, and discard their data with --replace",
+                    name);
+    }
+
+    private RedisDatabase redis(String name) {
+        return new RedisDatabase(client.table(name));
     }
 
     private Optional<UndoPoint> undoPoint() {
@@ -356,14 +378,13 @@ public final class RestoreJob {
     /// partition. The row that opens a database of Redis comes with them.
     private void writeRows(String name, SavedTable saved) {
         if (saved.omitsRows()) {
-            if (options.replace()) new RedisDatabase(client.table(name)).flush();
+            if (options.replace()) redis(name).flush();
             return;
         }
         TablePolicy policy = policyOf(name);
         boolean hasDeadlines = policy.keepsPrefixes() && policy.runsPrograms();
         Predicate<SavedRow> isDeadline = row -> hasDeadlines && Deadline.isKey(row.routingKey());
         Predicate<SavedRow> isLast = isDeadline.or(row -> GatewayRestore.opens(saved, row));
-        GatewayRestore.close(client.table(name), saved);
         if (hasDeadlines && options.replace())
             writeRows(name, SavedTable.empty(name, policy), isDeadline, (_, _) -> {});
         var partitions = new RestoredPartitions(client, client.table(name));
