@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.DataFile;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
+import io.capstan.backup.job.VerificationResult;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
@@ -181,6 +183,22 @@ class RestoredRedisTest extends SimulatedSqlCases {
             backup.getFirst().files().forEach(file -> files.delete(file.name()));
             assertThatThrownBy(job::run).isInstanceOf(BackupException.class);
             assertThat(read("redis.1", LoadingMark.KEY)).contains(LoadingMark.VALUE);
+        });
+    }
+
+    @Test
+    void aDamagedFileLeavesTheWholeDatabaseOut() {
+        with(() -> {
+            write(create("redis.0"), SAVED);
+            SavedTable saved = backUp().getFirst();
+            DataFile present = saved.files().getFirst();
+            DataFile lost = new DataFile(present.backup(), 99, 1, present.checksum());
+            var damaged = saved.withLayers(List.of(List.of(present, lost)));
+            client.dropTable("redis.0");
+            prepare(VerificationResult.run(files, List.of(damaged), progress).intact(), false)
+                    .run();
+            assertThat(List.of(read("redis.0", KEY), read("redis.0", LoadingMark.KEY)))
+                    .containsOnly(Optional.empty());
         });
     }
 }

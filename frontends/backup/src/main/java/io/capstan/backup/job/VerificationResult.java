@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /// The result of reading all files of some saved tables.
 ///
-/// @param intact the tables without their damaged files
+/// @param intact the tables without their damaged files. A database of Redis has all or none,
+///   because the rows of a key lie in several.
 /// @param damage a sentence for each damaged file
 public record VerificationResult(List<SavedTable> intact, List<String> damage) {
     public static VerificationResult run(
@@ -26,8 +27,10 @@ public record VerificationResult(List<SavedTable> intact, List<String> damage) {
                 Optional<String> problem = file.findDamage(target);
                 progress.advance();
                 if (problem.isEmpty()) continue;
-                damage.add(problem.get() + " (table " + table.name() + ")");
-                rest = rest.without(file);
+                boolean needsAll = GatewayRestore.hasKeysOfRedis(table);
+                String loss = needsAll ? "; none of its keys can be restored" : "";
+                damage.add(problem.get() + " (table " + table.name() + loss + ")");
+                rest = needsAll ? rest.withLayers(List.of()) : rest.without(file);
             }
             intact.add(rest);
         }
