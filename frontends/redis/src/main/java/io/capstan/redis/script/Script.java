@@ -26,17 +26,17 @@ record Script(String sha, Access access, Prototype chunk) {
     /// A longer script is refused. This bounds the time and memory of compiling.
     static final int MAX_SOURCE_BYTES = 512 << 10;
 
-    /// Hashing and compiling so much source costs one unit of the database's budget.
-    static final int BYTES_PER_UNIT = 8;
-
     /// The flags other than `no-writes` concern states that this server is never in.
     private static final List<String> FLAGS =
             List.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
-    /// Throws [RedisError] if the source is no script.
-    static Script compile(String sha, Bytes source) {
+    static void requireFits(Bytes source) {
         if (source.length() > MAX_SOURCE_BYTES)
             throw RedisError.of("a script has at most " + MAX_SOURCE_BYTES + " bytes");
+    }
+
+    /// Throws [RedisError] if the source is no script.
+    static Script compile(String sha, Bytes source) {
         String text = Texts.of(source);
         int start = text.startsWith("#!") ? text.indexOf('\n') : 0;
         if (start < 0) throw RedisError.of("Invalid script shebang");

@@ -16,7 +16,7 @@ final class ScriptCache {
 
     private static final int MAX_SOURCE_BYTES = 1 << 20;
 
-    private record Entry(Bytes source, Script script) {}
+    record Entry(Bytes source, Script script) {}
 
     private final @Nullable Entry[] entries = new Entry[MAX_SCRIPTS];
 

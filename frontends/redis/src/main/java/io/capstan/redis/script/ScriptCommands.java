@@ -8,6 +8,7 @@ import io.capstan.redis.command.Keys;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
+import io.capstan.redis.store.Database;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -63,10 +64,11 @@ public final class ScriptCommands {
         return new ScriptRun(call, mayWrite).run(lua, script, keys);
     }
 
-    /// The charge is the same whether or not this node has the script in its cache.
     private Script compile(Call call, String sha, Bytes source) {
-        call.database().spend(source.length() / Script.BYTES_PER_UNIT);
-        return cache.compile(sha, source);
+        Script.requireFits(source);
+        Database database = call.database();
+        return database.attachment(UsedScripts.class, UsedScripts::new)
+                .compile(sha, source, cache, database);
     }
 
     private static int keyCount(Call call) {

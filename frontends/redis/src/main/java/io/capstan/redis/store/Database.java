@@ -4,7 +4,10 @@ import io.capstan.core.Bytes;
 import io.capstan.kernel.program.ProgramRows;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.RespWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One numbered database, as the commands of one run of the shard program see it.
@@ -44,6 +47,7 @@ public final class Database {
     private final Notifications notifications;
     private final RootedTree scripts;
     private final RootedTree subscriptions;
+    private final List<Object> attachments = new ArrayList<>();
 
     /// Throws [RedisError] while the database is being restored.
     public Database(ProgramRows rows, Mode mode) {
@@ -100,6 +104,13 @@ public final class Database {
     /// A sorted tree for the scripts, which `FLUSHDB` keeps.
     public Tree scripts() {
         return scripts.get();
+    }
+
+    /// The run's one object of this type, in which commands remember what is not stored.
+    public <T> T attachment(Class<T> type, Supplier<T> create) {
+        for (Object each : attachments) if (type.isInstance(each)) return type.cast(each);
+        attachments.add(create.get());
+        return type.cast(attachments.getLast());
     }
 
     /// A limit for scripts, which is lower in a memory table.

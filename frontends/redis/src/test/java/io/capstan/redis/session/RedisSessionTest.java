@@ -7,6 +7,7 @@ import io.capstan.redis.data.ChannelCommands;
 import io.capstan.redis.data.SessionSteps;
 import io.capstan.redis.resp.RespWriter;
 import io.capstan.redis.resp.Texts;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -229,5 +230,20 @@ class RedisSessionTest {
         }
         client.socket.setReading(true);
         for (int i = 0; i < 200; i++) assertThat(client.read()).isEqualTo(i + padding);
+    }
+
+    @Test
+    void aTransactionPaysForCompilingEachLargeScriptOnce() {
+        List<String> calls = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            client.sendWords("script", "load", "return " + i + " ".repeat(500_000));
+            calls.add("evalsha " + client.read() + " 0");
+        }
+        String first = calls.getFirst();
+        assertThat(client.run("multi", first, first, first, first, "exec"))
+                .endsWith("[0, 0, 0, 0]");
+        client.run("multi");
+        calls.forEach(client::run);
+        assertThat(client.run("exec")).startsWith("-ERR the command changed nothing");
     }
 }
