@@ -37,7 +37,7 @@ final class ClientCommands {
                 LocalCommand.of("client|reply", 3, ClientCommands::setReplies),
                 LocalCommand.of("client|info", 2, (client, _) -> Info.text(line(client))),
                 LocalCommand.of("client|list", -2, ClientCommands::list),
-                LocalCommand.of("client|kill", -4, ClientCommands::kill),
+                LocalCommand.of("client|kill", -3, ClientCommands::kill),
                 LocalCommand.of("client|unblock", -3, ClientCommands::unblock));
     }
 
@@ -102,12 +102,24 @@ final class ClientCommands {
                         chosen =
                                 chosen.filter(other ->
                                         ConnectionCommands.nameOf(other.user).equals(operand));
-                case "skipme" -> skips = operand.equalsIgnoreCase("yes");
+                case "laddr" ->
+                        chosen =
+                                chosen.filter(other -> other.remote.localAddress().equals(operand));
+                case "addr" -> throw noPorts();
+                case "skipme" -> {
+                    if (!words.word(i + 1).matches("yes|no")) throw RedisError.syntax();
+                    skips = words.word(i + 1).equals("yes");
+                }
                 default -> throw RedisError.syntax();
             }
             if (i > 32) throw RedisError.syntax();
         }
         return (skips ? chosen.filter(other -> other.id != client.id) : chosen).toList();
+    }
+
+    private static RedisError noPorts() {
+        return RedisError.of(
+                "an address names no single client, because its port is not kept; use ID");
     }
 
     private static Predicate<Client> ofType(String type) {
@@ -127,6 +139,7 @@ final class ClientCommands {
     }
 
     private static Reply kill(Client client, Words words) {
+        if (words.size() == 3) throw noPorts();
         List<Client> chosen = chosen(client, words, true);
         chosen.forEach(Client::end);
         return Reply.of(chosen.size());

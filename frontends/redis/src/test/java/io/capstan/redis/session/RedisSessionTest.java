@@ -246,4 +246,17 @@ class RedisSessionTest {
         calls.forEach(client::run);
         assertThat(client.run("exec")).startsWith("-ERR the command changed nothing");
     }
+
+    @Test
+    void clientKillEndsNobodyUnlessItUnderstandsTheFilter() {
+        SimulatedRedis.Connection other = redis.connect(1);
+        other.run("ping");
+        assertThat(
+                        client.run(
+                                "client kill skipme maybe",
+                                "client kill 10.0.0.1:0",
+                                "client kill laddr x:1"))
+                .matches("-ERR syntax error \\| -ERR .* use ID \\| 0");
+        assertThat(other.run("ping")).isEqualTo("PONG");
+    }
 }
