@@ -160,8 +160,7 @@ final class RedisSession implements GatewaySession {
                 return;
             }
         } catch (RedisError error) {
-            client.transaction.spoil();
-            finish(client.encode(error.reply()));
+            finish(client.encode(client.transaction.refuse(first.words, error)));
             return;
         }
         isBusy = true;

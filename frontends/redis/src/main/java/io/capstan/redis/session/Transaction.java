@@ -15,6 +15,7 @@ import io.capstan.redis.program.Unit;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.RespWriter;
+import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -85,9 +86,13 @@ final class Transaction {
         queued.add(new Queued(command, words.stream().map(Bytes::compact).toList()));
     }
 
-    /// A command was refused. If it belonged to a transaction, that cannot run.
-    void spoil() {
+    /// Gives the reply to a refused command. If it belonged to a transaction, that cannot run.
+    Reply refuse(List<Bytes> words, RedisError error) {
         isSpoiled = isOpen;
+        if (words.isEmpty() || !Texts.word(words.getFirst()).equals("exec")) return error.reply();
+        reset();
+        String reason = error.reply().text().replaceFirst("^ERR ", "");
+        return new Reply.Failure("EXECABORT Transaction discarded because of: " + reason);
     }
 
     Reply reset() {
@@ -112,7 +117,7 @@ final class Transaction {
     }
 
     private RedisError notAllowed(String command) {
-        spoil();
+        isSpoiled = true;
         return RedisError.of("Command '" + command + "' not allowed inside a transaction");
     }
 

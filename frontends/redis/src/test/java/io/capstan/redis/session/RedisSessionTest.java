@@ -259,4 +259,10 @@ class RedisSessionTest {
                 .matches("-ERR syntax error \\| -ERR .* use ID \\| 0");
         assertThat(other.run("ping")).isEqualTo("PONG");
     }
+
+    @Test
+    void aRefusedExecEndsItsTransaction() {
+        assertThat(client.run("multi", "set k 1", "exec now", "get k"))
+                .matches(".*-EXECABORT .* wrong number .* \\| nil");
+    }
 }
