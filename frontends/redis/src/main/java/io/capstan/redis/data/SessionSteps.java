@@ -20,7 +20,7 @@ public final class SessionSteps {
     /// Answers `notify-keyspace-events`, after setting it if it is given.
     public static final String NOTIFICATIONS = "capstan.notifications";
 
-    /// Answers how many keys there are, and how many expire.
+    /// Answers how many keys there are, how many expire, have expired, and were evicted.
     public static final String SIZES = "capstan.sizes";
 
     private SessionSteps() {}
@@ -75,6 +75,9 @@ public final class SessionSteps {
 
     private static Reply sizes(Call call) {
         return Reply.array(
-                Reply.of(call.database().size()), Reply.of(call.database().expiringKeys()));
+                Reply.of(call.database().size()),
+                Reply.of(call.database().expiringKeys()),
+                Reply.of(call.database().expiredKeys()),
+                Reply.of(call.database().evictedKeys()));
     }
 }

@@ -2,11 +2,7 @@ package io.capstan.redis.session;
 
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
-import io.capstan.core.access.Grant;
-import io.capstan.core.access.Privilege;
-import io.capstan.redis.cluster.DatabaseLink;
 import io.capstan.redis.command.Words;
-import io.capstan.redis.data.SessionSteps;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
 import java.time.Duration;
@@ -18,15 +14,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /// `INFO`: the fields that clients and job queues read. Capstan's metrics have the rest.
 final class Info {
     /// The release of Redis whose commands the port follows. Clients choose their commands by it.
     static final String REDIS_VERSION = "7.2.4";
-
-    /// Clients send `INFO` when they connect, so it leaves out a database that takes longer.
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private Info() {}
 
@@ -44,11 +38,12 @@ final class Info {
                         || !Collections.disjoint(named, List.of("all", "default", "everything"));
         Predicate<String> isWanted =
                 section -> wantsAll || named.contains(section.toLowerCase(Locale.ROOT));
-        Promise<List<String>> keyspace =
-                isWanted.test("Keyspace") ? keyspace(client) : Promise.of(List.of());
-        return keyspace.map(lines -> {
-            Map<String, List<String>> sections = sections(client);
-            sections.put("Keyspace", lines);
+        Promise<List<KeyCounts>> keyspace =
+                isWanted.test("Keyspace") || isWanted.test("Stats")
+                        ? KeyCounts.read(client)
+                        : Promise.of(List.of());
+        return keyspace.map(counts -> {
+            Map<String, List<String>> sections = sections(client, counts);
             sections.keySet().removeIf(isWanted.negate());
             return text(
                     sections.entrySet().stream()
@@ -64,7 +59,7 @@ final class Info {
         return text.toString();
     }
 
-    private static Map<String, List<String>> sections(Client client) {
+    private static Map<String, List<String>> sections(Client client, List<KeyCounts> counts) {
         RedisNode shared = client.shared;
         Duration uptime = Duration.ofMillis(shared.node.loop().wallMillis() - shared.startedMillis);
         String address = client.remote.localAddress();
@@ -84,10 +79,8 @@ final class Info {
                 "Clients",
                 List.of(
                         "connected_clients:" + shared.clients.size(),
-                        "blocked_clients:"
-                                + shared.clients.values().stream()
-                                        .filter(each -> each.blocked != null)
-                                        .count()));
+                        "blocked_clients:" + clients(shared, each -> each.blocked != null),
+                        "pubsub_clients:" + clients(shared, each -> each.subscriber.isActive())));
         sections.put(
                 "Memory",
                 List.of(
@@ -98,46 +91,30 @@ final class Info {
                 "Stats",
                 List.of(
                         "total_connections_received:" + shared.connections,
-                        "total_commands_processed:" + shared.commandsProcessed));
+                        "total_commands_processed:" + shared.commandsProcessed,
+                        "expired_keys:" + sinceReset(shared, counts, KeyCounts::expired),
+                        "evicted_keys:" + sinceReset(shared, counts, KeyCounts::evicted)));
         sections.put("Replication", List.of("role:master", "connected_slaves:0"));
         sections.put("Cluster", List.of("cluster_enabled:0"));
+        sections.put("Keyspace", counts.stream().map(KeyCounts::line).toList());
         return sections;
     }
 
-    private static Promise<List<String>> keyspace(Client client) {
-        List<DatabaseLink> readable =
-                client.shared.databases.stream()
-                        .filter(each ->
-                                each.exists()
-                                        && client.has(
-                                                Grant.on(Privilege.READ, each.table().name())))
-                        .toList();
-        return Promise.all(
-                readable,
-                database ->
-                        client.shared.within(
-                                PATIENCE,
-                                database.batcher()
-                                        .call(
-                                                client.user(),
-                                                client.readMode(),
-                                                List.of(Texts.bytes(SessionSteps.SIZES)))
-                                        .map(sizes ->
-                                                line(database, ((Reply.Array) sizes).items())),
-                                ""));
+    private static long clients(RedisNode shared, Predicate<Client> isCounted) {
+        return shared.clients.values().stream().filter(isCounted).count();
     }
 
-    private static String line(DatabaseLink database, List<Reply> sizes) {
-        long keys = ((Reply.Int) sizes.getFirst()).value();
-        long expiring = ((Reply.Int) sizes.getLast()).value();
-        return keys == 0
-                ? ""
-                : "db"
-                        + database.table().number()
-                        + ":keys="
-                        + keys
-                        + ",expires="
-                        + expiring
-                        + ",avg_ttl=0";
+    /// A restore can take a database's count below that of the last `CONFIG RESETSTAT`.
+    private static long sinceReset(
+            RedisNode shared, List<KeyCounts> counts, ToLongFunction<KeyCounts> count) {
+        long sum = 0;
+        for (KeyCounts now : counts) {
+            KeyCounts then = shared.countsAtReset.get(now.database());
+            sum +=
+                    Math.max(
+                            0,
+                            count.applyAsLong(now) - (then == null ? 0 : count.applyAsLong(then)));
+        }
+        return sum;
     }
 }

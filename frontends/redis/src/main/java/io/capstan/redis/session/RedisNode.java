@@ -28,6 +28,7 @@ public final class RedisNode {
     final Channels channels;
     final SortedMap<Long, Client> clients = new TreeMap<>();
     final Settings settings = new Settings();
+    final Map<Integer, KeyCounts> countsAtReset = new TreeMap<>();
     final long startedMillis;
     final long runId;
 

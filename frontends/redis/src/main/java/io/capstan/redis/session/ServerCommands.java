@@ -39,7 +39,7 @@ final class ServerCommands {
                         "config|set",
                         -4,
                         (client, words) -> client.shared.settings.set(client, words)),
-                LocalCommand.of("config|resetstat", 2, (client, _) -> resetStatistics(client)),
+                LocalCommand.waiting("config|resetstat", 2, (client, _) -> resetStatistics(client)),
                 LocalCommand.waiting("flushall", -1, ServerCommands::flushAll),
                 LocalCommand.of("wait", 3, ServerCommands::acknowledgingReplicas),
                 LocalCommand.of(
@@ -61,10 +61,15 @@ final class ServerCommands {
                 LocalCommand.of("function|list", -2, (_, _) -> Reply.array()));
     }
 
-    private static Reply resetStatistics(Client client) {
+    private static Promise<Reply> resetStatistics(Client client) {
         client.require(Grant.MONITORING);
         client.shared.commandsProcessed = 0;
-        return Reply.OK;
+        return KeyCounts.read(client)
+                .map(counts -> {
+                    for (KeyCounts each : counts)
+                        client.shared.countsAtReset.put(each.database(), each);
+                    return Reply.OK;
+                });
     }
 
     /// One database after the other. It asks the cluster for those that this node may not know yet.

@@ -126,9 +126,16 @@ public final class Database {
         return storage.state.keys;
     }
 
-    /// The keys with an expiry, and the absent ones that are watched or awaited.
     public long expiringKeys() {
-        return heads.expiries.size();
+        return heads.expiries.size() - storage.state.marks;
+    }
+
+    public long expiredKeys() {
+        return storage.state.expiredKeys;
+    }
+
+    public long evictedKeys() {
+        return storage.state.evictedKeys;
     }
 
     public @Nullable Value find(Bytes key) {
@@ -182,6 +189,7 @@ public final class Database {
         value.version = storage.nextNumber();
         store(value);
         if (old != null && old.exists()) return;
+        if (old != null) storage.state.marks--;
         storage.state.keys++;
         notifications.send(Notifications.NEW_KEY, "new", value.key);
     }
@@ -226,7 +234,7 @@ public final class Database {
         heads.write();
         storage.garbage.add(heads.area);
         storage.state.generation = storage.nextNumber();
-        storage.state.keys = 0;
+        storage.state.keys = storage.state.marks = 0;
         heads = new Heads(storage);
         events.wake(Event.ALL_KEYS);
     }
@@ -255,6 +263,7 @@ public final class Database {
         if (value == null) {
             value = create(key, Type.NONE);
             value.version = storage.nextNumber();
+            storage.state.marks++;
         }
         if (value.exists() || value.expiresAtMillis > nowMillis() + MARK_MILLIS / 2) return value;
         value.expiresAtMillis = nowMillis() + MARK_MILLIS;
@@ -287,7 +296,10 @@ public final class Database {
     void remove(Value value, char eventKind, String event) {
         unlink(value);
         value.discard();
-        if (value.exists()) notifications.send(eventKind, event, value.key);
+        if (!value.exists()) return;
+        if (eventKind == Notifications.EXPIRED) storage.state.expiredKeys++;
+        if (eventKind == Notifications.EVICTED) storage.state.evictedKeys++;
+        notifications.send(eventKind, event, value.key);
     }
 
     private void unlink(Value value) {
@@ -295,6 +307,7 @@ public final class Database {
         heads.expiries.unlist(value);
         if (value.isAwaited) events.wake(value.key);
         if (value.exists()) storage.state.keys--;
+        else storage.state.marks--;
     }
 
     void write() {

@@ -19,6 +19,12 @@ final class State {
     long generation;
 
     long keys;
+
+    /// The heads of absent keys that are watched or awaited.
+    long marks;
+
+    long expiredKeys;
+    long evictedKeys;
     long lastNumber;
     long firstGarbage;
     long nextGarbage;
@@ -61,6 +67,9 @@ final class State {
         notifications = in.varint();
         upkeepMillis = in.varint();
         roomBytes = in.varint();
+        marks = in.varint();
+        expiredKeys = in.varint();
+        evictedKeys = in.varint();
     }
 
     void write(ProgramRows rows) {
@@ -79,6 +88,9 @@ final class State {
                         .varint(notifications)
                         .varint(upkeepMillis)
                         .varint(roomBytes)
+                        .varint(marks)
+                        .varint(expiredKeys)
+                        .varint(evictedKeys)
                         .take();
         if (!now.equals(stored)) rows.put(RowKeys.STATE, now);
     }

@@ -265,4 +265,14 @@ class RedisSessionTest {
         assertThat(client.run("multi", "set k 1", "exec now", "get k"))
                 .matches(".*-EXECABORT .* wrong number .* \\| nil");
     }
+
+    @Test
+    void infoCountsNoAbsentKeyAsExpiring() {
+        client.run("watch a b c", "set a 1", "set b 1 ex 100");
+        assertThat(client.run("info keyspace")).contains("keys=2,expires=1,");
+        client.run("flushdb", "set a 1 px 10", "set b 1");
+        redis.pass(1000);
+        assertThat(client.run("info")).contains("keys=1,expires=0,", "expired_keys:1\r");
+        assertThat(client.run("config resetstat", "info stats")).contains("expired_keys:0\r");
+    }
 }
