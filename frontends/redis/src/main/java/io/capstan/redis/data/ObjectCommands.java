@@ -3,6 +3,7 @@ package io.capstan.redis.data;
 import io.capstan.redis.command.Command;
 import io.capstan.redis.command.Keys;
 import io.capstan.redis.resp.Numbers;
+import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.store.Item;
 import io.capstan.redis.store.Members;
@@ -39,6 +40,8 @@ public final class ObjectCommands {
         return List.of(
                 describing("object|encoding", value -> Reply.of(encoding(value))),
                 describing("object|refcount", _ -> Reply.of(1)),
+                describing("object|freq", ObjectCommands::refuseUsage),
+                describing("object|idletime", ObjectCommands::refuseUsage),
                 Command.reads(
                         "object|help",
                         2,
@@ -55,6 +58,11 @@ public final class ObjectCommands {
                     Value value = call.database().find(call.get(2));
                     return value == null ? Reply.NULL : description.apply(value);
                 });
+    }
+
+    private static Reply refuseUsage(Value value) {
+        throw RedisError.of(
+                "the uses of a key are not recorded, because each read would then be a replicated write");
     }
 
     private static String encoding(Value value) {

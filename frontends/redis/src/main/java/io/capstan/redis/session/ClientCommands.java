@@ -38,7 +38,8 @@ final class ClientCommands {
                 LocalCommand.of("client|info", 2, (client, _) -> Info.text(line(client))),
                 LocalCommand.of("client|list", -2, ClientCommands::list),
                 LocalCommand.of("client|kill", -3, ClientCommands::kill),
-                LocalCommand.of("client|unblock", -3, ClientCommands::unblock));
+                LocalCommand.of("client|unblock", -3, ClientCommands::unblock),
+                ServerCommands.help("client"));
     }
 
     /// `what` begins the error.

@@ -38,6 +38,7 @@ final class ConnectionCommands {
                         "acl|whoami",
                         2,
                         (client, _) -> Reply.of(Bytes.utf8(nameOf(client.user())))),
+                ServerCommands.help("acl"),
                 LocalCommand.of("readonly", 1, (client, _) -> readNearby(client, true)),
                 LocalCommand.of("readwrite", 1, (client, _) -> readNearby(client, false)),
                 LocalCommand.of("reset", 1, (client, _) -> reset(client)),

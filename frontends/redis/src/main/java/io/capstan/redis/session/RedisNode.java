@@ -55,6 +55,8 @@ public final class RedisNode {
         groups.put("transactions", Transaction.commands());
         groups.put("connection", joined(ConnectionCommands.all(), ClientCommands.all()));
         groups.put("server", ServerCommands.all());
+        groups.put("scripts", List.of(ServerCommands.help("script")));
+        groups.put("publish and subscribe", List.of(ServerCommands.help("pubsub")));
         return groups;
     }
 

@@ -20,9 +20,12 @@ import io.capstan.redis.store.Database;
 import io.capstan.serving.session.User;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The commands that concern the whole server.
 final class ServerCommands {
@@ -56,6 +59,9 @@ final class ServerCommands {
                                         byName(client).keySet().stream().map(Reply::of).toList())),
                 LocalCommand.of("command|info", -2, ServerCommands::describeNamed),
                 LocalCommand.of("command|getkeys", -3, ServerCommands::keysOf),
+                help("command"),
+                help("config"),
+                help("function"),
                 // There are no functions, which is all that these two need to be right.
                 LocalCommand.of("function|flush", -2, (_, _) -> Reply.OK),
                 LocalCommand.of("function|list", -2, (_, _) -> Reply.array()));
@@ -133,6 +139,30 @@ final class ServerCommands {
                                     _ -> new ArrayList<>())
                             .add(command);
         return all;
+    }
+
+    /// `HELP` for a command with subcommands. It names those that the port has.
+    static LocalCommand help(String name) {
+        return LocalCommand.of(
+                name + "|help",
+                2,
+                (client, _) -> {
+                    Stream<String> subcommands =
+                            Objects.requireNonNull(byName(client).get(name)).stream()
+                                    .map(Command::name)
+                                    .filter(each -> !each.equals(name))
+                                    .map(each ->
+                                            each.substring(name.length() + 1)
+                                                    .toUpperCase(Locale.ROOT))
+                                    .sorted();
+                    String heading =
+                            name.toUpperCase(Locale.ROOT)
+                                    + " <subcommand> [<arg> ...]. Subcommands are:";
+                    return new Reply.Array(
+                            Stream.concat(Stream.of(heading), subcommands)
+                                    .<Reply>map(Reply.Status::new)
+                                    .toList());
+                });
     }
 
     private static Reply describeAll(Client client) {

@@ -275,4 +275,20 @@ class RedisSessionTest {
         assertThat(client.run("info")).contains("keys=1,expires=0,", "expired_keys:1\r");
         assertThat(client.run("config resetstat", "info stats")).contains("expired_keys:0\r");
     }
+
+    @Test
+    void everyCommandWithSubcommandsHasTheHelpThatItsErrorRecommends() {
+        RedisNode.allCommands().groups().values().stream()
+                .flatMap(List::stream)
+                .map(command -> command.name().replaceFirst("\\|.*", " help"))
+                .filter(line -> line.endsWith(" help"))
+                .distinct()
+                .forEach(line -> assertThat(client.run(line)).contains("Subcommands are:", "HELP"));
+    }
+
+    @Test
+    void objectSaysWhyItKnowsNoIdleTime() {
+        assertThat(client.run("object idletime k", "set k 1", "object freq k"))
+                .startsWith("nil | OK | -ERR the uses of a key are not recorded");
+    }
 }
