@@ -13,6 +13,7 @@ import io.capstan.redis.command.Call;
 import io.capstan.redis.command.Command;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.Texts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +38,14 @@ final class ScriptRun {
     /// A command takes about as long as so many steps. So an endless loop of commands ends by this
     /// budget too, and as soon.
     private static final int COMMAND_STEPS = 200;
+
+    /// The commands that a connection's session carries out. The shard does not know them.
+    private static final List<String> OF_SESSIONS =
+            List.of(
+                    ("acl auth client command config discard exec flushall function hello info multi psubscribe"
+                                    + " punsubscribe quit readonly readwrite reset role ssubscribe subscribe sunsubscribe"
+                                    + " unsubscribe unwatch wait watch")
+                            .split(" "));
 
     private final Call call;
     private final boolean mayWrite;
@@ -99,8 +108,7 @@ final class ScriptRun {
         try {
             List<Bytes> words = words(arguments);
             Command command = find(words);
-            if (command.is(Command.Flag.NOT_IN_SCRIPTS) || command.is(Command.Flag.LOCAL))
-                throw RedisError.of("This Redis command is not allowed from script");
+            if (command.is(Command.Flag.NOT_IN_SCRIPTS)) throw notAllowed();
             if (command.is(Command.Flag.WRITES) && !mayWrite)
                 throw RedisError.of("Write commands are not allowed from read-only scripts.");
             return new Call(
@@ -133,7 +141,12 @@ final class ScriptRun {
         return ToLua.decimal(number + 0.0, budget); // -0 becomes 0
     }
 
+    private static RedisError notAllowed() {
+        return RedisError.of("This Redis command is not allowed from script");
+    }
+
     private Command find(List<Bytes> words) {
+        if (OF_SESSIONS.contains(Texts.word(words.getFirst()))) throw notAllowed();
         try {
             return call.commands().find(words);
         } catch (RedisError error) {

@@ -3,6 +3,7 @@ package io.capstan.redis.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.redis.SimulatedRedis;
+import io.capstan.redis.command.Command;
 import io.capstan.redis.data.ChannelCommands;
 import io.capstan.redis.data.SessionSteps;
 import io.capstan.redis.resp.RespWriter;
@@ -290,5 +291,18 @@ class RedisSessionTest {
     void objectSaysWhyItKnowsNoIdleTime() {
         assertThat(client.run("object idletime k", "set k 1", "object freq k"))
                 .startsWith("nil | OK | -ERR the uses of a key are not recorded");
+    }
+
+    @Test
+    void aScriptIsToldThatTheCommandsOfASessionAreNotAllowed() {
+        RedisNode.allCommands().groups().values().stream()
+                .flatMap(List::stream)
+                .filter(command ->
+                        command.is(Command.Flag.LOCAL) && !command.name().endsWith("help"))
+                .map(command ->
+                        "eval return(redis.pcall(unpack(ARGV))) 0 "
+                                + command.name().replace('|', ' '))
+                .forEach(line ->
+                        assertThat(client.run(line)).as(line).contains("not allowed from script"));
     }
 }
