@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Finds commands by the words that a client or script has sent.
 public final class CommandTable {
@@ -51,6 +52,13 @@ public final class CommandTable {
         if (command.arity() > 0 ? words.size() != command.arity() : words.size() < -command.arity())
             throw RedisError.arity(command.name());
         return command;
+    }
+
+    /// The command or subcommand that the first words name, whatever follows.
+    public @Nullable Command named(List<Bytes> words) {
+        String name = Texts.word(words.getFirst());
+        boolean hasSubcommand = words.size() > 1 && containers.contains(name);
+        return byName.get(hasSubcommand ? name + "|" + Texts.word(words.get(1)) : name);
     }
 
     private Command subcommand(String container, List<Bytes> words) {

@@ -8,6 +8,7 @@ import io.capstan.lua.value.Table;
 import io.capstan.lua.value.Values;
 import io.capstan.lua.vm.Arguments;
 import io.capstan.lua.vm.Builtin;
+import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class RedisLibrary {
                 new Library("redis")
                         .function("call", arguments -> call(arguments, true))
                         .function("pcall", arguments -> call(arguments, false))
+                        .function("acl_check_cmd", RedisLibrary::isGranted)
                         .function("error_reply", RedisLibrary::errorReply)
                         .function("status_reply", RedisLibrary::statusReply)
                         .function("sha1hex", RedisLibrary::sha1)
@@ -58,6 +60,14 @@ final class RedisLibrary {
         Object value = new ToLua(run.isResp3, arguments.budget()).convert(reply);
         if (raises && reply instanceof Reply.Failure) throw LuaError.of(value);
         return value;
+    }
+
+    private static Object isGranted(Arguments arguments) {
+        try {
+            return arguments.machine().attachment(ScriptRun.class).isGranted(arguments);
+        } catch (RedisError error) {
+            throw LuaError.of(ToLua.tagged("err", error.reply().text(), arguments.budget()));
+        }
     }
 
     /// The first word of the text is the error's code. A single word gets the code `ERR`.

@@ -124,6 +124,18 @@ final class ScriptRun {
         }
     }
 
+    /// Whether the user is known to have the grants for a command. To start a script it needs those
+    /// for the whole database: `read`, and `write` unless it has sent `EVAL_RO`.
+    boolean isGranted(Arguments arguments) {
+        budget.steps(COMMAND_STEPS);
+        List<Bytes> words = words(arguments);
+        if (OF_SESSIONS.contains(Texts.word(words.getFirst()))) return true;
+        Command command = call.commands().named(words);
+        if (command == null || command.is(Command.Flag.INTERNAL))
+            throw RedisError.of("Invalid command passed to server.acl_check_cmd()");
+        return !command.is(Command.Flag.WRITES) || !call.name().endsWith("_ro");
+    }
+
     private List<Bytes> words(Arguments arguments) {
         if (arguments.count() == 0)
             throw RedisError.of("Please specify at least one argument for this call");

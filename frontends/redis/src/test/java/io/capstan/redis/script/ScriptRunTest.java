@@ -97,4 +97,11 @@ class ScriptRunTest {
     private String run(String... words) {
         return TestDatabase.print(database.call(words));
     }
+
+    @Test
+    void aScriptCanAskWhatItsUserMayDo() {
+        String script = "return {redis.acl_check_cmd('get'), redis.acl_check_cmd('set', 'k', 1)}";
+        assertThat(eval(script) + run("EVAL_RO", script, "0")).isEqualTo("[1, 1][1, nil]");
+        assertThat(eval("redis.acl_check_cmd('nothing')")).startsWith("-ERR Invalid command");
+    }
 }
