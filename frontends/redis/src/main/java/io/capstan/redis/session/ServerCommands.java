@@ -222,8 +222,11 @@ final class ServerCommands {
     private static Reply keysOf(Client client, Words words) {
         Command command = client.shared.commands().find(words.from(2));
         Keys keys = command.name().startsWith("eval") ? Keys.counted(2, false) : command.keys();
-        List<Bytes> found = keys.equals(Keys.ANY) ? List.of() : keys.in(words.from(2));
-        if (found.isEmpty()) throw RedisError.of("The command has no key arguments");
+        if (keys.equals(Keys.ANY) || keys.equals(Keys.NONE) || command.name().matches("s?pub.*"))
+            throw RedisError.of("The command has no key arguments");
+        List<Bytes> found = new ArrayList<>(keys.in(words.from(2)));
+        // The patterns of SORT need the grant for the empty key, which stands for all.
+        if (command.name().startsWith("sort")) found.subList(1, found.size()).remove(Bytes.EMPTY);
         return new Reply.Array(Reply.bulks(found));
     }
 }

@@ -305,4 +305,14 @@ class RedisSessionTest {
                 .forEach(line ->
                         assertThat(client.run(line)).as(line).contains("not allowed from script"));
     }
+
+    @Test
+    void commandGetKeysNamesOnlyKeys() {
+        assertThat(
+                        client.run(
+                                "command getkeys sort a by w* store b",
+                                "command getkeys eval x 0",
+                                "command getkeys publish c m"))
+                .isEqualTo("[a, b] | [] | -ERR The command has no key arguments");
+    }
 }

@@ -43,9 +43,10 @@ final class SortOptions {
     static List<Bytes> keys(List<Bytes> words) {
         try {
             SortOptions options = new SortOptions(new Words(words), true);
-            if (options.by != null || !options.gets.isEmpty()) return Keys.ANY.in(words);
-            if (options.target != null) return List.of(words.get(1), options.target);
-            return List.of(words.get(1));
+            List<Bytes> keys = new ArrayList<>(List.of(words.get(1)));
+            if (options.target != null) keys.add(options.target);
+            if (options.by != null || !options.gets.isEmpty()) keys.addAll(Keys.ANY.in(words));
+            return keys;
         } catch (RedisError _) {
             return List.of(words.get(1));
         }

@@ -18,8 +18,8 @@ class SortCommandsTest {
 
     @Test
     void aPatternNeedsTheGrantForAllKeys() {
-        assertThat(keysOf("sort l by w_*")).containsExactly("");
-        assertThat(keysOf("sort_ro l limit 0 1 get w_*")).containsExactly("");
+        assertThat(keysOf("sort l by w_*")).containsExactly("l", "");
+        assertThat(keysOf("sort_ro l limit 0 1 get w_*")).containsExactly("l", "");
     }
 
     @Test
