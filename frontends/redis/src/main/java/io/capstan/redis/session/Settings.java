@@ -31,7 +31,8 @@ final class Settings {
     Settings() {
         for (String encoding : List.of("listpack", "ziplist")) {
             for (String type : List.of("hash", "zset")) {
-                encodingSizes.put(type + "-max-" + encoding + "-entries", 128L);
+                encodingSizes.put(
+                        type + "-max-" + encoding + "-entries", type.equals("hash") ? 512L : 128L);
                 encodingSizes.put(type + "-max-" + encoding + "-value", 64L);
             }
             encodingSizes.put("list-max-" + encoding + "-size", -2L);
@@ -60,9 +61,9 @@ final class Settings {
         };
     }
 
-    Promise<Reply> get(Client client, Words words) {
+    /// `CONFIG SET` accepts only the values that these have already.
+    private static SortedMap<String, Reply> fixed(Client client) {
         SortedMap<String, Reply> all = new TreeMap<>();
-        encodingSizes.forEach((name, size) -> all.put(name, Reply.of(size.toString())));
         all.put("appendonly", Reply.of(maxMemory(client) == 0 ? "yes" : "no"));
         all.put("appendfsync", Reply.of("always"));
         all.put("databases", Reply.of(Integer.toString(DatabaseLink.DATABASES)));
@@ -71,6 +72,12 @@ final class Settings {
         all.put("proto-max-bulk-len", Reply.of(Integer.toString(RespWriter.MAX_MESSAGE_BYTES)));
         all.put("save", Reply.of(""));
         all.put("timeout", Reply.of("0"));
+        return all;
+    }
+
+    Promise<Reply> get(Client client, Words words) {
+        SortedMap<String, Reply> all = fixed(client);
+        encodingSizes.forEach((name, size) -> all.put(name, Reply.of(size.toString())));
         all.put(NOTIFICATIONS, Reply.of(""));
         List<Bytes> patterns =
                 words.from(2).stream()
@@ -102,12 +109,13 @@ final class Settings {
         if (words.size() % 2 != 0) throw RedisError.arity("config|set");
         client.require(Privilege.WRITE, client.database, Bytes.EMPTY);
         SortedMap<String, Long> sizes = new TreeMap<>();
+        SortedMap<String, Reply> fixed = fixed(client);
         List<Bytes> notifications = List.of();
         for (int i = 2; i < words.size(); i += 2) {
             if (words.word(i).equals(NOTIFICATIONS)) notifications = List.of(words.get(i + 1));
             else if (encodingSizes.containsKey(words.word(i)))
                 sizes.put(words.word(i), words.integer(i + 1));
-            else
+            else if (!Reply.of(words.word(i + 1)).equals(fixed.get(words.word(i))))
                 throw RedisError.of(
                         "Unsupported CONFIG parameter: "
                                 + Texts.quoted(words.get(i))

@@ -315,4 +315,13 @@ class RedisSessionTest {
                                 "command getkeys publish c m"))
                 .isEqualTo("[a, b] | [] | -ERR The command has no key arguments");
     }
+
+    @Test
+    void configSetAcceptsTheValueThatASettingHas() {
+        assertThat(
+                        client.run(
+                                "config set maxmemory-policy noeviction",
+                                "config set maxmemory-policy allkeys-lru"))
+                .startsWith("OK | -ERR Unsupported");
+    }
 }
