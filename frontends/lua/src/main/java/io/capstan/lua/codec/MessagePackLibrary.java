@@ -36,6 +36,8 @@ public final class MessagePackLibrary {
 
     /// With `withOffset`, the first result says where to continue, or is -1 at the end.
     private static Object unpack(Arguments args, int limit, int offset, boolean withOffset) {
+        // As in Redis, these two zeros ask for all values.
+        if (limit == 0 && offset == 0) return unpack(args, Integer.MAX_VALUE, 0, false);
         String input = args.string(1);
         if (offset < 0 || limit < 0) {
             throw LuaError.library(

@@ -99,7 +99,8 @@ final class ScriptRun {
 
     private String message(Object error) {
         if (!(error instanceof Table table)) return "ERR " + Values.describe(error, budget);
-        return table.get("err", budget) instanceof String text ? text : "ERR unknown error";
+        String text = Values.toText(table.get("err", budget), budget);
+        return text == null ? "ERR unknown error" : text;
     }
 
     /// Runs the command of a `redis.call`. An error is a reply.

@@ -61,7 +61,7 @@ final class ToReply {
         if (table.get("ok", budget) instanceof String text) return new Reply.Status(text);
         if (table.get("double", budget) instanceof Double number) return new Reply.Decimal(number);
         if (table.get("big_number", budget) instanceof String digits)
-            return new Reply.BigNumber(digits);
+            return new Reply.BigNumber(oneLine(digits));
         if (table.get("verbatim_string", budget) instanceof Table verbatim
                 && verbatim.get("format", budget) instanceof String format
                 && verbatim.get("string", budget) instanceof String text)
@@ -89,6 +89,11 @@ final class ToReply {
             if (withValues) items.add(convert(entry.value(), depth));
         }
         return items;
+    }
+
+    private String oneLine(String text) {
+        budget.allocateString(text.length());
+        return text.replace('\r', ' ').replace('\n', ' ');
     }
 
     private static String threeLetters(String format) {
