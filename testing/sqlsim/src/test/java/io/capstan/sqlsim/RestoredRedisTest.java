@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.DataFile;
+import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.Progress;
@@ -90,8 +91,12 @@ class RestoredRedisTest extends SimulatedSqlCases {
     }
 
     private List<SavedTable> backUp() {
+        return backUp("redis.*");
+    }
+
+    private List<SavedTable> backUp(String name) {
         return new BackupJob(client, files, progress)
-                .run(new TableSelection(List.of("redis.*")), Optional.empty(), Optional.empty())
+                .run(new TableSelection(List.of(name)), Optional.empty(), Optional.empty())
                 .tables();
     }
 
@@ -108,15 +113,31 @@ class RestoredRedisTest extends SimulatedSqlCases {
     }
 
     @Test
-    void whatIsSavedDuringARestoreCannotBeRestored() {
+    void aBackupLeavesRedisOutWhileADatabaseIsHalfRestored() {
         with(() -> {
-            Table database = create("redis.0");
-            write(database, SAVED);
+            write(create("redis.0"), SAVED);
+            write(create("redis.1"), LoadingMark.VALUE);
+            create("other");
+            assertThatThrownBy(this::backUp).hasMessageContaining("redis.1 is in the middle of");
+            Manifest backup =
+                    new BackupJob(client, files, progress)
+                            .run(TableSelection.ALL, Optional.empty(), Optional.empty());
+            assertThat(backup.hasAllTables()).isFalse();
+            assertThat(backup.tables()).map(SavedTable::groupName).doesNotContain("redis.*");
+            assertThat(backup.table("other")).isPresent();
+        });
+    }
+
+    @Test
+    void rowsWithTheLoadingMarkCannotBeRestored() {
+        with(() -> {
+            write(create("redis.0"), SAVED);
             List<SavedTable> whole = backUp();
-            database.put(LoadingMark.KEY, LoadingMark.VALUE);
-            List<SavedTable> partial = backUp();
-            assertThatThrownBy(() -> prepare(partial, true))
+            write(create("other"), LoadingMark.VALUE);
+            SavedTable partial = backUp("other").getFirst().withName("redis.0");
+            assertThatThrownBy(() -> prepare(List.of(partial), true))
                     .hasMessageContaining("redis.0 was saved while it was being restored");
+            client.table("redis.0").put(LoadingMark.KEY, LoadingMark.VALUE);
             prepare(whole, false).run();
             assertThat(read("redis.0", LoadingMark.KEY)).contains(SAVED);
         });

@@ -21,6 +21,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
@@ -30,6 +31,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.kernel.program.LoadingMark;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -201,6 +203,16 @@ public final class Snapshot {
     /// See [SavedTable#omitsRows].
     public static boolean omitsRows(TableEntry table) {
         return SavedTable.empty(table.name(), table.policy()).omitsRows();
+    }
+
+    /// Throws for a database of Redis that is half restored. Its backup could not be restored, and
+    /// must not count as one that lets retention delete the earlier ones.
+    public void requireWhole(TableEntry table) {
+        if (!GatewayTables.isOfRedis(table.name(), table.policy().keepsPrefixes())) return;
+        SavedRow state =
+                read(table, new KeyRange(LoadingMark.KEY, LoadingMark.KEY.prefixEnd())).next();
+        if (state != null && state.values().getFirst().bytes().equals(LoadingMark.VALUE))
+            throw new UnreadableTableException(table);
     }
 
     /// Why the rows read so far may have only a part of some transaction.

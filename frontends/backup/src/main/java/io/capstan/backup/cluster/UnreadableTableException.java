@@ -6,7 +6,7 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.core.catalog.TableEntry;
 import java.util.Optional;
 
-/// A read of a table has failed for good.
+/// A read of a table has failed for good, or would give only a part of its rows.
 public final class UnreadableTableException extends BackupException {
     private static final long serialVersionUID = 1L;
 
@@ -28,6 +28,16 @@ public final class UnreadableTableException extends BackupException {
                                                 + " could not be read: "
                                                 + failure.getMessage()))
                         .filter(_ -> BlockingRequests.isTemporary(failure));
+    }
+
+    /// For a database of Redis that a restore has closed.
+    UnreadableTableException(TableEntry table) {
+        super(
+                "%s is in the middle of a restore; finish that, or choose other tables with --table",
+                table.name());
+        String name = TableSelection.nameFor(table);
+        String why = table.name() + " was in the middle of a restore";
+        gap = Optional.of(new Gap(name, true, name + " is left out, because " + why));
     }
 
     /// What a backup lacks without the table; empty if not the replicas were the reason, but for

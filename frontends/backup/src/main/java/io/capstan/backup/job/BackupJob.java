@@ -174,16 +174,15 @@ public final class BackupJob {
     private Optional<String> saveAll(Snapshot snapshot, BackupWriter writer) {
         Map<String, SavedTable> done = shared == null ? Map.of() : shared.saveOnce(snapshot);
         saved.putAll(done);
-        List<TableEntry> tables =
-                snapshot.tables().stream()
-                        .filter(table -> !done.containsKey(table.name()))
-                        .toList();
+        List<TableEntry> tables = snapshot.tables();
         for (int i = 0; i < tables.size(); i++) {
             TableEntry table = tables.get(i);
             progress.begin(
                     "saving " + table.name() + ", table " + (i + 1) + " of " + tables.size(),
                     "rows");
             try {
+                snapshot.requireWhole(table);
+                if (done.containsKey(table.name())) continue;
                 saved.put(
                         table.name(),
                         save(base(snapshot.describe(table)), snapshot.read(table), writer));

@@ -68,7 +68,7 @@ final class GatewayRestore {
                 && row.values().stream().anyMatch(value -> value.bytes().equals(LoadingMark.VALUE));
     }
 
-    /// Such a table would stay closed after its restore.
+    /// A moment of a continuous backup can have such a table. It would stay closed.
     static void requireWhole(SavedTable saved, BackupLocation location) {
         if (hasKeysOfRedis(saved)
                 && saved.read(location).filter(row -> isLoadingMark(saved, row)).next() != null)
