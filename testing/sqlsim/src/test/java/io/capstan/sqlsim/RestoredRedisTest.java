@@ -18,6 +18,7 @@ import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Row;
+import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.kernel.program.LoadingMark;
 import io.capstan.kernel.program.ProgramRows;
 import io.capstan.kernel.program.RedisFlush;
@@ -140,6 +141,7 @@ class RestoredRedisTest extends SimulatedSqlCases {
             client.table("redis.0").put(LoadingMark.KEY, LoadingMark.VALUE);
             prepare(whole, false).run();
             assertThat(read("redis.0", LoadingMark.KEY)).contains(SAVED);
+            assertThat(read("redis.0", HistoryEpoch.key(KEY))).isPresent();
         });
     }
 

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.time.HybridTime;
 
@@ -24,7 +25,9 @@ public final class HistoryEpoch {
     public static boolean isKeptIn(String table, TablePolicy policy) {
         return policy.keepsPrefixes()
                 && policy.has(Trait.TRANSACTIONS)
-                && (table.startsWith("dynamodb.") || table.startsWith("etcd."));
+                && (table.startsWith("dynamodb.")
+                        || table.startsWith("etcd.")
+                        || GatewayTables.isOfRedis(table, true));
     }
 
     public static Bytes key(Bytes keyInPartition) {

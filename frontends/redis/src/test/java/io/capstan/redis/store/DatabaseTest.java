@@ -3,7 +3,10 @@ package io.capstan.redis.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.kernel.program.LoadingMark;
 import io.capstan.kernel.program.RedisFlush;
 import io.capstan.redis.TestDatabase;
@@ -12,6 +15,7 @@ import io.capstan.redis.data.SessionSteps;
 import io.capstan.redis.program.Answer;
 import io.capstan.redis.program.Batch;
 import io.capstan.redis.program.DatabaseProgram;
+import io.capstan.redis.program.Events;
 import io.capstan.redis.program.Output;
 import io.capstan.redis.program.Unit;
 import io.capstan.redis.resp.Reply;
@@ -141,6 +145,21 @@ class DatabaseTest {
                 .allMatch(reply -> reply.startsWith("-LOADING "));
         db.shard.rows().put(state.key(), state);
         assertThat(db.run("llen a")).isEqualTo("500");
+    }
+
+    @Test
+    void theMessagesFromBeforeARestoreCountAsLostAlsoIfTheClockIsBehind() {
+        db.run("publish news saved");
+        HybridTime restored = HybridTime.ofMillis(TestDatabase.START_MILLIS + 1_000);
+        Mutation.Put epoch = HistoryEpoch.begin(RowKeys.STATE, restored);
+        db.shard.rows().put(epoch.key(), new Row(epoch.key(), epoch.value(), restored));
+        Events earlier = Events.decode(db.shard.query(Events.after(0)));
+        db.run("publish news new");
+        Events later = Events.decode(db.shard.query(Events.after(earlier.until())));
+        assertThat(earlier.events()).isEmpty();
+        assertThat(List.of(earlier.areIncomplete(), later.areIncomplete()))
+                .containsExactly(true, false);
+        assertThat(later.events()).map(event -> event.payload().utf8()).containsExactly("new");
     }
 
     @Test
