@@ -87,6 +87,11 @@ public final class NodeLoop implements GatewayLoop, AutoCloseable {
     }
 
     @Override
+    public void warn(String message) {
+        System.getLogger("capstan.gateway").log(System.Logger.Level.WARNING, message);
+    }
+
+    @Override
     public void reportDefect(Throwable defect) {
         System.getLogger("capstan.gateway")
                 .log(System.Logger.Level.ERROR, "internal error in a gateway", defect);

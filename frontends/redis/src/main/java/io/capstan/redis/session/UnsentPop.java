@@ -11,6 +11,7 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.ReplyReader;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
+import io.capstan.serving.cluster.GatewayLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +19,7 @@ import java.util.List;
 /// Puts back what a blocking pop has taken for a client that has left meanwhile. A failover can
 /// outlast a worker's patience, and its job would otherwise be lost.
 final class UnsentPop {
-    /// It stops trying after so many refusals.
-    private static final int MAX_ATTEMPTS = 600;
-
-    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
     private UnsentPop() {}
 
@@ -44,7 +42,7 @@ final class UnsentPop {
         List<Bytes> again = new ArrayList<>(inverse.stream().map(Texts::bytes).toList());
         again.add(1, strings.getFirst());
         again.addAll(strings.subList(1, strings.size()).reversed());
-        send(client, database, again, MAX_ATTEMPTS);
+        send(client, database, again);
         return true;
     }
 
@@ -61,21 +59,29 @@ final class UnsentPop {
             strings.add(Texts.bytes(Numbers.print(score)));
     }
 
-    private static void send(
-            Client client, DatabaseLink database, List<Bytes> words, int attempts) {
+    /// Tries again for as long as a refusal can pass. After an unknown outcome it does not, since
+    /// that could double the job.
+    private static void send(Client client, DatabaseLink database, List<Bytes> words) {
+        GatewayLoop loop = client.shared.node.loop();
         database.batcher()
                 .call(client.user(), Database.Mode.COMMAND, words)
                 .whenDone(
                         _ -> {},
                         RedisError.class,
                         error -> {
-                            if (attempts > 1 && error.reply().text().startsWith(Errors.TRY_AGAIN))
-                                client.shared
-                                        .node
-                                        .loop()
-                                        .schedule(
-                                                RETRY_DELAY,
-                                                () -> send(client, database, words, attempts - 1));
+                            String why = error.reply().text();
+                            if (why.startsWith(Errors.TRY_AGAIN))
+                                loop.schedule(RETRY_DELAY, () -> send(client, database, words));
+                            else loop.warn(lossOf(words.get(1), database, why));
                         });
+    }
+
+    private static String lossOf(Bytes key, DatabaseLink database, String why) {
+        return "a job that was popped from '"
+                + Texts.quoted(key)
+                + "' in "
+                + database.table().name()
+                + " for a client that has left may be lost; putting it back gave: "
+                + why;
     }
 }

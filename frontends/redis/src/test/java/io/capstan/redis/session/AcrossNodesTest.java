@@ -83,6 +83,17 @@ class AcrossNodesTest {
     }
 
     @Test
+    void aJobThatCannotReturnIsInTheLog() {
+        producer.run("rpush q a");
+        redis.cluster.world().node(leader).pause(0, 400_000_000L);
+        blocked("blpop q 0").socket.close();
+        blocked("set q text");
+        redis.pass(2_000);
+        assertThat(redis.cluster.events())
+                .anyMatch(line -> line.matches(".*popped from 'q' in redis.0 .*WRONGTYPE.*"));
+    }
+
+    @Test
     void aStoppingNodeStillSendsTheJobThatItHasPopped() {
         producer.run("rpush q a");
         redis.crash(leader, 60_000);

@@ -30,6 +30,9 @@ public interface GatewayLoop {
         return over;
     }
 
+    /// Logs a loss that no client can be told of.
+    void warn(String message);
+
     /// Logs an exception that shows a defect in Capstan. A simulation fails.
     void reportDefect(Throwable defect);
 }

@@ -30,6 +30,7 @@ public final class GatewayCluster {
     private final World world;
     private final GatewayNodes gateways;
     private final List<Throwable> defects = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
 
     /// Returns once all gateways serve. `prepare` may change the world before its nodes start.
     public GatewayCluster(
@@ -67,6 +68,11 @@ public final class GatewayCluster {
     /// For faults: `world().node(2).crash(...)`.
     public World world() {
         return world;
+    }
+
+    /// What the nodes have logged, and their faults.
+    public List<String> events() {
+        return List.copyOf(events);
     }
 
     public GatewayNodes gateways() {
@@ -122,6 +128,8 @@ public final class GatewayCluster {
         public void delivered(int fromPlace, int toPlace, NodeId from, Bytes frame) {}
 
         @Override
-        public void eventOccurred(int place, String what) {}
+        public void eventOccurred(int place, String what) {
+            events.add(what);
+        }
     }
 }

@@ -105,6 +105,11 @@ final class SimulatedLoop implements GatewayLoop {
     }
 
     @Override
+    public void warn(String message) {
+        world.logEvent(node.place(), message);
+    }
+
+    @Override
     public void reportDefect(Throwable defect) {
         defects.accept(defect);
     }
