@@ -56,7 +56,8 @@ public enum FaultKind {
     TORN_WRITE(Group.DISK),
     /// Bytes that the target had synced change on its disk, and it restarts so that it reads them.
     ROT(Group.DISK),
-    /// Syncs of the target take about `parameter` milliseconds longer.
+    /// Syncs of the target take about `parameter` milliseconds longer, and its reader threads
+    /// stall.
     SLOW_DISK(Group.DISK),
     /// No sync of the target completes before the end of the fault.
     STALLED_DISK(Group.DISK),

@@ -96,6 +96,10 @@ public final class NodeDevices {
         disk.setSlowdown(factor);
     }
 
+    boolean isSlow() {
+        return slow;
+    }
+
     void stallDisk(long untilNanos) {
         disk.stall(untilNanos);
     }

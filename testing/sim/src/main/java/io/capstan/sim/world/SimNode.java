@@ -191,6 +191,7 @@ public final class SimNode implements Endpoint {
                                         world,
                                         newProcess,
                                         newLoop,
+                                        devices::isSlow,
                                         random.stream("readers" + incarnation)),
                                 clock(newProcess),
                                 chance::nextLong,
@@ -384,7 +385,7 @@ public final class SimNode implements Endpoint {
         devices.stallStore(world.now() + nanos);
     }
 
-    /// Syncs take this many times as long; 1 is normal.
+    /// Syncs take this many times as long; 1 is normal. Above that, reader threads stall too.
     public void setDiskSlowdown(double factor) {
         devices.setDiskSlowdown(factor);
     }

@@ -8,6 +8,7 @@ import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.port.RowProgramRunner;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// The reader threads of one process. A job runs as a later event, so its replica may have applied
 /// entries, split or lost its leadership since it granted the read.
@@ -26,9 +27,16 @@ final class SimReaders implements Readers {
     private final World world;
     private final ProcessRun process;
     private final NodeEventLoop loop;
+    private final BooleanSupplier isDiskSlow;
     private final Randomness random;
 
-    SimReaders(World world, ProcessRun process, NodeEventLoop loop, Randomness random) {
+    SimReaders(
+            World world,
+            ProcessRun process,
+            NodeEventLoop loop,
+            BooleanSupplier isDiskSlow,
+            Randomness random) {
+        this.isDiskSlow = isDiskSlow;
         this.world = world;
         this.process = process;
         this.loop = loop;
@@ -37,8 +45,9 @@ final class SimReaders implements Readers {
 
     @Override
     public void start(long ticket, Job job) {
-        long micros =
-                random.below(random.chance(STALL_CHANCE) ? MAX_STALL_MICROS : MAX_DELAY_MICROS);
+        boolean stalls =
+                random.chance(STALL_CHANCE) || (job.waitsForDisk() && isDiskSlow.getAsBoolean());
+        long micros = random.below(stalls ? MAX_STALL_MICROS : MAX_DELAY_MICROS);
         world.scheduler().at(world.now() + micros * MICRO, () -> run(ticket, job));
     }
 
