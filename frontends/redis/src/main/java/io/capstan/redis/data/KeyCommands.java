@@ -123,8 +123,9 @@ public final class KeyCommands {
         Database database = call.database();
         List<Value> found = new ArrayList<>();
         long cursor = database.random() >>> 16;
-        for (int ends = 0; database.size() > 0 && found.isEmpty() && ends < 2; ) {
-            cursor = database.scan(cursor, 1, found::add);
+        // The pages grow, because many keys may have expired at once.
+        for (int ends = 0, page = 1; database.size() > 0 && found.isEmpty() && ends < 2; page++) {
+            cursor = database.scan(cursor, page, found::add);
             if (cursor == 0) ends++;
         }
         return found.isEmpty() ? Reply.NULL : Reply.of(found.getFirst().key());
