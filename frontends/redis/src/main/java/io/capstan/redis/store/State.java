@@ -67,6 +67,7 @@ final class State {
         notifications = in.varint();
         upkeepMillis = in.varint();
         roomBytes = in.varint();
+        if (in.remaining() == 0) return; // written before there were these counts
         marks = in.varint();
         expiredKeys = in.varint();
         evictedKeys = in.varint();
