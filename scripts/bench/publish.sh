@@ -2,7 +2,7 @@
 # Measures all published figures on this commit, and writes them into docs/reference/benchmarks.md and the README.
 #   scripts/bench/publish.sh
 # It runs the command in each comment `<!-- measured: COMMAND -->` of the page, and puts its table after the comment.
-# It takes about a quarter of an hour, and needs an idle machine. Nothing is written unless every command succeeds.
+# It takes about twenty minutes, and needs an idle machine. Nothing is written unless every command succeeds.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 page=docs/reference/benchmarks.md
@@ -47,6 +47,8 @@ fill "$results/page" machine "$results/machine"
     printf "| work | beside | Capstan's speed, where the other system has 1 |\n| --- | --- | ---: |\n"
     summary 'linearizable gets, three nodes' etcd '^. get . 64 . etcd'
     summary 'puts, three nodes' etcd '^. put . 64 . etcd'
+    summary "Redis's GET, one node" Valkey '^. get . 64 . valkey'
+    summary "Redis's SET, durable on three nodes" Valkey '^. set . 64 . valkey'
     summary 'selects by key, one node' PostgreSQL '^. select-only'
     summary "pgbench's transactions" PostgreSQL '^. tpcb-like'
     summary "sysbench's reads and writes" PostgreSQL '^. sysbench'
