@@ -10,6 +10,12 @@ final class Storage {
     /// So many units of [#spend] make one step of the program's budget.
     static final int UNITS_PER_STEP = 16;
 
+    /// Changes that are spread over a large collection cost far more than their number says. So a
+    /// run pays these steps for each page that it changes, after the first so many.
+    private static final int STEPS_PER_FURTHER_PAGE = 10;
+
+    private static final int CHEAP_PAGES = 1_024;
+
     final ProgramRows rows;
     final State state;
     final Database.Mode mode;
@@ -17,6 +23,7 @@ final class Storage {
 
     private long unpaidUnits;
     private long writtenBytes;
+    private int changedPages;
 
     Storage(ProgramRows rows, Database.Mode mode) {
         this.rows = rows;
@@ -34,6 +41,10 @@ final class Storage {
         if (unpaidUnits < UNITS_PER_STEP) return;
         rows.spend(unpaidUnits / UNITS_PER_STEP);
         unpaidUnits %= UNITS_PER_STEP;
+    }
+
+    void spendOnChangedPage() {
+        if (++changedPages > CHEAP_PAGES) rows.spend(STEPS_PER_FURTHER_PAGE);
     }
 
     void requireWritable() {

@@ -251,18 +251,23 @@ public final class Tree {
         int growth = (added == null ? 0 : 1) - (old == null ? 0 : 1);
         size += growth;
         isChanged = true;
+        boolean hasGrown = added != null;
         for (int level = path.nodes.size() - 2; level >= 0; level--)
-            repair(path.nodes.get(level), path.positions.get(level), growth);
+            hasGrown = repair(path.nodes.get(level), path.positions.get(level), growth, hasGrown);
         if (added == null) shrinkRoot();
-        else growRoot();
+        else if (hasGrown) growRoot();
     }
 
-    private void repair(Node parent, int position, int growth) {
+    /// Returns whether the parent has got more children. Only then can it be too large itself.
+    private boolean repair(Node parent, int position, int growth, boolean childHasGrown) {
+        int children = parent.children.size();
         Node.Child child = parent.children.get(position);
+        if (!child.isChanged) storage.spendOnChangedPage();
         child.count += growth;
         child.isChanged = true;
         if (child.count == 0) pages.remove(parent.children.remove(position));
-        else if (growth >= 0) split(parent, position);
+        else if (childHasGrown) split(parent, position);
+        return parent.children.size() > children;
     }
 
     private void split(Node parent, int position) {

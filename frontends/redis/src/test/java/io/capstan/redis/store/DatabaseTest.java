@@ -1,6 +1,7 @@
 package io.capstan.redis.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
@@ -24,6 +25,9 @@ import io.capstan.redis.resp.Texts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +66,19 @@ class DatabaseTest {
             assertThat(db.shard.rows().keySet()).as(removal).containsExactly(RowKeys.STATE);
             assertThat(db.run("dbsize")).isEqualTo("0");
         }
+    }
+
+    @Test
+    void aCommandPaysForThePagesThatItChanges() {
+        String pageOfItsOwn = "x".repeat(1_100);
+        for (int i = 0; i < 26_000; i++) db.call("hset", "h", "f" + i, pageOfItsOwn);
+        IntFunction<String> deletion =
+                fields ->
+                        IntStream.range(0, fields)
+                                .mapToObj(i -> " f" + i)
+                                .collect(Collectors.joining("", "hdel h", ""));
+        assertThatThrownBy(() -> db.run(deletion.apply(26_000))).hasMessageContaining("steps");
+        assertThat(db.run(deletion.apply(10_000))).isEqualTo("10000");
     }
 
     @Test
