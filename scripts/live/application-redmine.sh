@@ -9,7 +9,8 @@ cp -rL /usr/share/redmine . 2>/dev/null || true # some of its links name files o
 cd redmine
 mkdir -p instances/default/config
 echo "production: {adapter: postgresql, url: '$url'}" | tee config/database.yml >instances/default/config/database.yml
-echo 'gem "pg"' >Gemfile.local # Debian's Gemfile looks for adapters only in the installed configuration
+# Debian's Gemfile looks for adapters only in the installed configuration, and refuses one that is named twice.
+echo 'gem "pg" if dependencies.none? { |each| each.name == "pg" }' >Gemfile.local
 export RAILS_ENV=production REDMINE_LANG=en SECRET_KEY_BASE=test
 quietly bin/rake db:migrate
 quietly bin/rake redmine:load_default_data
