@@ -88,7 +88,7 @@ sql 1 root 'create database shop'
 sql 1 root "alter database shop set lock_timeout = '1s'; alter role ann in database shop set work_mem = '2MB'"
 sql 2 ann "alter role ann set statement_timeout = '3min'"
 becomes '*permission denied*' sql 2 ann 'alter role bob set jit = on'
-becomes '*permission denied*' sql 2 ann 'alter database shop set jit = on'
+becomes '*must be owner*' sql 2 ann 'alter database shop set jit = on'
 settings() {
     database=${2:-shop} sql "$1" ann "select current_setting('lock_timeout'), current_setting('work_mem'), current_setting('statement_timeout')"
 }
