@@ -125,7 +125,7 @@ final class ColdRows {
 
     private static Optional<Long> costInMemory(ColdReads.Read read, ShardRows rows) {
         try {
-            return rows.coldReads().inMemory(() -> read.from(rows));
+            return rows.coldReads().inMemory(() -> read.beginningFrom(rows));
         } catch (Invariant.Violation | MalformedDataException _) {
             // Only applying the entry may stop the replica.
             return Optional.of(0L);

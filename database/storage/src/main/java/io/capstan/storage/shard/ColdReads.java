@@ -17,6 +17,7 @@ import io.capstan.kernel.port.KvStore;
 import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.program.ProgramBudget;
 import io.capstan.kernel.program.ProgramRun;
+import io.capstan.kernel.program.RowSource;
 import io.capstan.kernel.program.ShardProgram;
 import io.capstan.kernel.program.ShardPrograms;
 import java.util.List;
@@ -35,9 +36,17 @@ public final class ColdReads {
 
     private static final int BYTES_PER_ROW = 512;
 
+    /// An eighth of a command's budget, so that the loop does not run a long program twice.
+    private static final ProgramBudget TRIAL = new ProgramBudget(1 << 15, 8 << 20, true);
+
     /// A read without effects. It returns its cost in rows.
     public interface Read {
         long from(ShardRows rows);
+
+        /// As much of it as the loop tries. If that is in memory, the rest probably is too.
+        default long beginningFrom(ShardRows rows) {
+            return from(rows);
+        }
     }
 
     private final ShardRows rows;
@@ -142,16 +151,23 @@ public final class ColdReads {
     private Read runOf(
             ShardProgram program, ProgramCall call, HybridTime stamp, ShardPrograms known) {
         KeyRange keys = KeyRangeCheck.overlap(descriptor.range(), call.keys()).orElseThrow();
-        ProgramBudget budget = known.limits().scaled(ProgramBudget.COMMAND);
-        return any ->
-                ProgramRun.of(
-                                        program,
-                                        call.arguments(),
-                                        any.programRows(stamp),
-                                        keys,
-                                        stamp,
-                                        budget)
-                                .costBytes()
-                        / BYTES_PER_ROW;
+        return new Read() {
+            @Override
+            public long from(ShardRows any) {
+                return within(ProgramBudget.COMMAND, any);
+            }
+
+            @Override
+            public long beginningFrom(ShardRows any) {
+                return within(TRIAL, any);
+            }
+
+            private long within(ProgramBudget full, ShardRows any) {
+                RowSource source = any.programRows(stamp);
+                ProgramBudget budget = known.limits().scaled(full);
+                var run = ProgramRun.of(program, call.arguments(), source, keys, stamp, budget);
+                return run.costBytes() / BYTES_PER_ROW;
+            }
+        };
     }
 }
