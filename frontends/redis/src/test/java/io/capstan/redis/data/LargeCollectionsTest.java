@@ -25,6 +25,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A command costs what it touches, however large its collection or its elements are.
 @Tag("slow")
@@ -39,10 +41,14 @@ class LargeCollectionsTest {
 
     private void fill(String command, String format) {
         for (int from = 0; from < ELEMENTS; from += PER_COMMAND)
-            db.run(
-                    IntStream.range(from, from + PER_COMMAND)
-                            .mapToObj(i -> format.replace("#", Integer.toString(i)))
-                            .collect(Collectors.joining(" ", command + " ", "")));
+            add(command, format, from, from + PER_COMMAND);
+    }
+
+    private String add(String command, String format, int from, int until) {
+        return db.run(
+                IntStream.range(from, until)
+                        .mapToObj(i -> format.replace("#", Integer.toString(i)))
+                        .collect(Collectors.joining(" ", command + " ", "")));
     }
 
     /// Runs each command without keeping its changes.
@@ -121,6 +127,18 @@ class LargeCollectionsTest {
                 "sscan s 0",
                 "sinter s few",
                 "sintercard 2 s s limit 3");
+    }
+
+    /// The figures are those of the manual's table of limits.
+    @ParameterizedTest
+    @CsvSource({
+        "sadd s, member#, 130000, 130000",
+        "hset h, field# value#, 130000, 130000",
+        "zadd z, # member#, 80000, 80000",
+        "mset, key# value#, 90000, OK"
+    })
+    void oneCommandAddsManyElements(String command, String format, int count, String reply) {
+        assertThat(add(command, format, 0, count)).isEqualTo(reply);
     }
 
     @Test

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.redis.TestDatabase;
+import io.capstan.redis.command.Command;
+import io.capstan.redis.session.RedisNode;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,14 @@ class ScriptRunTest {
                 Objects.requireNonNull(ScriptRunTest.class.getResourceAsStream("replies.txt"))) {
             return new String(in.readAllBytes(), ISO_8859_1).lines().skip(1);
         }
+    }
+
+    @Test
+    void noCommandOfThePortIsUnknownToScripts() {
+        assertThat(RedisNode.allCommands().groups().values().stream().flatMap(List::stream))
+                .filteredOn(command -> !command.is(Command.Flag.INTERNAL))
+                .map(command -> command.name().replace("|", "', '"))
+                .noneMatch(name -> eval("redis.call('" + name + "')").contains("Unknown command"));
     }
 
     @Test

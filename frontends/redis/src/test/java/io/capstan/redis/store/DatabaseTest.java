@@ -154,6 +154,16 @@ class DatabaseTest {
     }
 
     @Test
+    void aStateWithoutItsLastThreeCountsIsRead() {
+        db.run("set a 1");
+        Row state = Objects.requireNonNull(db.shard.rows().get(RowKeys.STATE));
+        Bytes shorter = state.value().slice(0, state.value().length() - 3);
+        db.shard.rows().put(state.key(), new Row(state.key(), shorter, state.version()));
+        assertThat(List.of(db.run("incr a"), db.run("set b 1"), db.run("dbsize")))
+                .containsExactly("2", "OK", "2");
+    }
+
+    @Test
     void nothingRunsDuringARestore() {
         fill("a", 500);
         Row state = Objects.requireNonNull(db.shard.rows().get(LoadingMark.KEY));
