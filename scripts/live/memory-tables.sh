@@ -20,12 +20,16 @@ metric() { # NODE NAME
     curl -s "http://127.0.0.1:$(admin_port "${native[$1]}")/metrics" | awk -v name="$2" 'index($0, name) == 1 { printf "%d", $2 }'
 }
 
+row_bytes_of() { # NODE
+    metric "$1" 'capstan_memory_table_bytes{use="rows"}'
+}
+
 await_refill() { # NODE
     for _ in $(seq 300); do
-        [ "$(metric "$1" 'capstan_memory_table_bytes{use="rows"}')" != "$row_bytes" ] || { sleep 1 && return; }
+        [ "$(row_bytes_of "$1")" != "$row_bytes" ] || { sleep 1 && return; }
         sleep 0.2
     done
-    fail "n$1 was not refilled"
+    fail "n$1 was not refilled: the nodes have $(row_bytes_of 1), $(row_bytes_of 2) and $(row_bytes_of 3) bytes, not $row_bytes"
 }
 
 must_be_empty_and_writable() {
@@ -45,7 +49,7 @@ all kv put soon gone --ttl 1s --table cache >/dev/null
 sleep 2
 all kv scan --table cache >"$work/before"
 ! grep -q '^soon' "$work/before" || fail "an expired row is there"
-row_bytes=$(metric 1 'capstan_memory_table_bytes{use="rows"}')
+row_bytes=$(row_bytes_of 1)
 [ "$row_bytes" -gt 500000 ] && [ "$row_bytes" -le 786432 ] || fail "the rows take $row_bytes bytes"
 said "$(wc -l <"$work/before") of 20000 rows are left, in $row_bytes bytes"
 all backup create "$work/backup" >/dev/null

@@ -20,7 +20,8 @@ becomes() { # PATTERN COMMAND...
     local output until=$((SECONDS + 60))
     # shellcheck disable=SC2053
     until output=$("${@:2}") || true; [[ $output == $1 ]]; do
-        [ "$SECONDS" -lt "$until" ] || fail "${*:2}: expected $1, got $output"
+        [ "$SECONDS" -lt "$until" ] ||
+            fail "${*:2}: expected $1, got $output; the clients were told: $(grep -s . "$work"/*.told)"
         sleep 0.2
     done
     said "${*: -1}: ${output//$'\n'/ }"
@@ -29,7 +30,7 @@ becomes() { # PATTERN COMMAND...
 # Starts a client named NAME that sends the lines and stays connected. Its process is $client.
 open() { # NAME NODE USER LINE...
     mkfifo "$work/$1.in"
-    PGAPPNAME=$1 psql -XAtq -v VERBOSITY=verbose "$(url "$2" "$3")" <>"$work/$1.in" >"$work/$1.out" 2>&1 &
+    PGAPPNAME=$1 psql -XAtq -v VERBOSITY=verbose "$(url "$2" "$3")" <>"$work/$1.in" >"$work/$1.told" 2>&1 &
     client=$!
     background+=" $client"
     disown
@@ -56,10 +57,10 @@ becomes 'stock|ExclusiveLock' sql 1 root 'select relation::regclass, mode from p
 becomes 'ann||<insufficient privilege>' about lunch 'usename, state, query' bob
 becomes '*belongs to another user*' about lunch 'pg_terminate_backend(pid)' bob
 becomes t about waiter 'pg_cancel_backend(pid)' bob
-becomes '*57014*' cat "$work/waiter.out"
+becomes '*57014*' cat "$work/waiter.told"
 becomes t about lunch 'pg_terminate_backend(pid, 30000)'
 echo 'commit;' >"$work/lunch.in"
-becomes '*57P01*' cat "$work/lunch.out"
+becomes '*57P01*' cat "$work/lunch.told"
 for n in 1 2; do becomes '*"root"*' grep 'done: terminate session' "$work/n$n/audit.log"; done
 
 open holder 1 root 'begin; delete from stock where id = 2;'
