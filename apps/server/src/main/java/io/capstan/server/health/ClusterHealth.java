@@ -110,8 +110,7 @@ public final class ClusterHealth {
         return isCatchingUp ? "its replica is still catching up" : "";
     }
 
-    /// Whether the node cannot write to its log. An older program does not say; its replicas fall
-    /// behind.
+    /// Whether the node cannot write. An older program does not say; its replicas fall behind.
     static boolean isDiskFull(NodeReport report) {
         return !report.disk().isEmpty() && !report.disk().equals(DISK_NORMAL);
     }

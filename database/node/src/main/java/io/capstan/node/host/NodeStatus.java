@@ -20,7 +20,7 @@ import java.util.Optional;
 /// - `incarnation`: how often this node has started.
 /// - `catalogVersion`: the version of its catalog, 0 for none yet.
 /// - `stopped`: why the data path has stopped for good; empty while it runs.
-/// - `disk`: whether the node can write to its log.
+/// - `disk`: whether the node can write to its log and its store.
 /// - `replicas`: all replicas here, ascending by shard and replica id.
 /// - `lost`: shards whose replica here has lost records and stays closed.
 /// - `peers`: every other node in the catalog, ascending by id.

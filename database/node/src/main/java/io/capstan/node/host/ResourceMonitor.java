@@ -77,9 +77,11 @@ final class ResourceMonitor implements HostPart {
         return levels.values().stream().anyMatch(Level::isFull);
     }
 
-    /// Whether the node can write to its log.
+    /// Whether the node can write. A store that has found no space refuses writes for some seconds
+    /// longer than the log.
     Level diskLevel() {
-        return levels.getOrDefault(Resource.DISK, Level.NORMAL);
+        Level ofLog = levels.getOrDefault(Resource.DISK, Level.NORMAL);
+        return isFull() && !ofLog.isFull() ? Level.FULL : ofLog;
     }
 
     /// Sends a newly opened replica the resources that are under pressure.

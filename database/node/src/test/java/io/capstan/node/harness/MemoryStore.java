@@ -22,12 +22,17 @@ public final class MemoryStore implements KvStore {
     private final List<MemoryCursor> cursorsOnRows = new ArrayList<>();
     private long unflushed;
     private boolean stalled;
+    private boolean full;
     private int openSnapshots;
     private long visited;
 
     /// From now on the store accepts no batch, or does again.
     public void stall(boolean isStalled) {
         stalled = isStalled;
+    }
+
+    public void setFull(boolean isFull) {
+        full = isFull;
     }
 
     /// How many rows cursors have moved to.
@@ -81,6 +86,7 @@ public final class MemoryStore implements KvStore {
     @Override
     public WriteResult write(KvBatch batch) {
         if (stalled) return WriteResult.STALLED;
+        if (full) return WriteResult.FULL;
         cursorsOnRows.forEach(MemoryCursor::copyRest);
         cursorsOnRows.clear();
         for (KvBatch.Change change : batch.changes()) {

@@ -11,6 +11,7 @@ import io.capstan.core.request.AdminOperation.DropTable;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.kernel.actor.ResourcePressure.Level;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
@@ -67,6 +68,22 @@ class FullDiskTest {
         setFreeBytes(MUCH);
         assertThat(client.put(node, table, "k", "x")).isInstanceOf(Outcome.Done.class);
         assertThat(node.diskFullChanges).containsExactly(true, false);
+    }
+
+    @Test
+    void theStatusSaysFullAlsoIfOnlyTheStoreFindsNoSpace() {
+        TableId table = table("raft");
+        TestNode leader = world.node(world.leaderOf(SHARD));
+        TestNode follower =
+                world.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+        follower.store.setFull(true);
+        client.put(leader, table, "k", "w");
+        world.run(Duration.ofSeconds(1));
+        assertThat(follower.host().status().disk()).isEqualTo(Level.FULL);
+
+        follower.store.setFull(false);
+        world.run(Duration.ofSeconds(1));
+        assertThat(follower.host().status().disk()).isEqualTo(Level.NORMAL);
     }
 
     @Test
