@@ -96,7 +96,8 @@ public enum FaultKind {
     /// Every new leader of a shard is cut off, paused or crashed soon after its election, at times
     /// together with another node.
     HIT_NEW_LEADERS(Group.AIMED, "hunt"),
-    /// The first node that reaches a certain coverage mark is cut off, paused or crashed there.
+    /// The first node that reaches a certain coverage mark is cut off, paused or crashed there. The
+    /// first one that is in the middle of receiving a snapshot crashes.
     HIT_AT_MARK(Group.AIMED, "ambush"),
 
     /// The leader of a shard and its learners are cut off from the other voters. If there are no

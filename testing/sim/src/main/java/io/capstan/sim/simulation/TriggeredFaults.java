@@ -4,6 +4,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.random.Randomness;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.trace.CoverageMark;
+import io.capstan.replication.log.LogMark;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.SimNode;
@@ -30,6 +31,9 @@ final class TriggeredFaults {
     private final CoordinatorFaults coordinators;
     private final List<NewLeaderFault> leaderFaults = new ArrayList<>();
     private Optional<MarkFault> markFault = Optional.empty();
+
+    /// Until then the next replica that is in the middle of receiving a snapshot crashes.
+    private long receiverUntilNanos;
 
     private static final class NewLeaderFault {
         final ShardId shard;
@@ -74,6 +78,7 @@ final class TriggeredFaults {
     /// was first reached later.
     void hitAtMark(Fault fault) {
         coordinators.begin(fault);
+        receiverUntilNanos = world.now() + fault.durationNanos();
         Randomness random = RoleFaults.randomOf(fault);
         List<CoverageMark> known = counters.marksReached();
         if (known.isEmpty()) return;
@@ -135,6 +140,7 @@ final class TriggeredFaults {
         if (mark instanceof ThreePhaseMark
                 || mark instanceof VotesMark
                 || mark instanceof PassedLockMark) coordinators.markReached(replica, mark);
+        if (mark == LogMark.SNAPSHOT_AWAITED_STORE) crashReceiver(replica);
         MarkFault waiting = markFault.orElse(null);
         if (waiting == null || !waiting.mark.equals(mark)) return;
         markFault = Optional.empty();
@@ -145,5 +151,15 @@ final class TriggeredFaults {
                 .ifPresent(node ->
                         actions.injectRandomFault(node, waiting.faultNanos, waiting.random));
         actions.bursts(2, waiting.faultNanos, waiting.random);
+    }
+
+    /// A transfer takes milliseconds, so a crash at a random time would almost never leave one to
+    /// be resumed.
+    private void crashReceiver(ActorAddress replica) {
+        if (world.now() >= receiverUntilNanos || actions.isStopped()) return;
+        receiverUntilNanos = 0;
+        world.countFault(FaultKind.HIT_AT_MARK);
+        world.logEvent(0, replica + " crashes while it receives a snapshot");
+        world.nodeOf(replica.node()).ifPresent(node -> node.crash(FaultKind.CRASH, 0, 20 * MILLI));
     }
 }
