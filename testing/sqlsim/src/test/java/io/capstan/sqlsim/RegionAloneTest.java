@@ -108,6 +108,26 @@ class RegionAloneTest extends RegionCases {
     }
 
     @Test
+    void aNodeThatIsCutOffDoesNotDenyWhatWasCreatedMeanwhile() {
+        run(central, "create type mood as enum ('calm')");
+        SqlConnection app = connect(3);
+        assertWorksWithin(5_000, app);
+        cutOff(3);
+        pass(5);
+        run(
+                central,
+                "create type stage as enum ('new')",
+                "alter type mood add value 'glad'",
+                "create function one() returns int language sql return 1",
+                "create schema later");
+        assertThat(List.of("null::stage", "'glad'::mood", "one()", "later.f()"))
+                .map(value -> failure(app, "select " + value))
+                .allMatch(error -> error.matches("57P03 .*, as far as this node knows.*"));
+        assertThat(failure(app, "select 'x'::int")).startsWith("22P02");
+        assertThat(failure(app, "select current_setting('no.such')")).startsWith("42704");
+    }
+
+    @Test
     void aNodeThatHasNeverServedSqlWorksWhileCutOff() {
         SqlProcess process = startProcess(3);
         pass(5);

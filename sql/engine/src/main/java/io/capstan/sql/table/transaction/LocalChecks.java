@@ -232,7 +232,7 @@ public final class LocalChecks {
         if (!trusts(leases.newestVersion())) return false;
         // The leader may have come back only after a replica has given the version.
         if (!database.isCutOff()) return !state.code().startsWith("42");
-        if (state == SqlState.UNDEFINED_TABLE || state == SqlState.UNDEFINED_COLUMN)
+        if (missesName(error))
             throw new KvException(
                     KvException.Kind.UNAVAILABLE,
                     error.getMessage()
@@ -240,6 +240,17 @@ public final class LocalChecks {
                             + database.keyspace()
                             + ", which has the catalog");
         return true;
+    }
+
+    /// Whether a newer catalog could have the name. An unknown setting has the state of an unknown
+    /// type, and a malformed number that of an unknown label.
+    private static boolean missesName(SqlException error) {
+        return switch (error.state()) {
+            case UNDEFINED_TABLE, UNDEFINED_COLUMN, UNDEFINED_FUNCTION, INVALID_SCHEMA_NAME -> true;
+            case UNDEFINED_OBJECT -> error.getMessage().contains("does not exist");
+            case INVALID_TEXT_REPRESENTATION -> error.getMessage().contains("value for enum");
+            default -> false;
+        };
     }
 
     /// Whether the shards of the written tables still have their versions now. False also if others
