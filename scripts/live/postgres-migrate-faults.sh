@@ -72,10 +72,14 @@ cat "$root"/scripts/live/clients/every-object/*.sql | load "$from"
 load "$to" </dev/null
 migrate --check || sed -n 's/^problem: .*; run \(.*\), or leave .*/\1;/p' "$output" | run "$from"
 pg_dump "$from" | load "${from}_reloaded" # PostgreSQL spells some expressions in another way then
-! migrate --switch || fail "lower() of a letter beyond ASCII is the same under the locale C"
+grep -q '^problem: the source has large objects' "$output" || fail "$(cat "$output")"
+! migrate --switch --skip pg_largeobject || fail "lower() of a letter beyond ASCII is the same under the locale C"
 grep -q 'customers.*id = 11. Only generated' "$output" || fail "$(cat "$output")"
 query "$from" "UPDATE shop.customers SET name = 'Emile' WHERE id = 11"
-migrate --switch || fail "$(cat "$output")"
+migrate --switch --skip pg_largeobject || fail "$(cat "$output")"
+pg_dump --data-only --blobs --no-comments --exclude-schema='*' "$from" | psql -Xq -1 -v ON_ERROR_STOP=1 "$to" >/dev/null
+large_objects='SELECT oid, lomowner::regrole, lomacl, md5(lo_get(oid)) FROM pg_largeobject_metadata ORDER BY oid'
+[ "$(query "$from" "$large_objects")" = "$(query "$to" "$large_objects")" ] || fail "the large objects differ"
 require_equal
 [ -n "${PG_BIN:-}" ] || same_dumps "${from}_reloaded" "$to" --schema-only
 said "every kind of object has moved"
