@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Under pgbench, on a database that has split itself into at least 24 shards: three nodes become five, one is drained, and
-# one is killed and healed. After each change every node is within 20 % of its share, and at most 1.3 times the ideal
-# number of replicas has moved. No acknowledged commit may be lost, the balances must add up, and the clients may see no
-# errors but 40001 and 40P01.
+# one is killed and healed. After each change every node is within 20 % of its share of replicas and bytes, and at most
+# 1.3 times the ideal number of replicas has moved. No acknowledged commit may be lost, the balances must add up, and the
+# clients may see no errors but 40001 and 40P01. The shards commit together, so their leaders are spread only after the load.
 #   scripts/live/scale-out.sh
 # The last line is `N passed, N failed[, N skipped]`.
 set -eu
@@ -24,7 +24,7 @@ run_pgbench() {
 await() { # WHAT COMMAND...
     local until=$((SECONDS + 240))
     until "${@:2}"; do
-        kill -0 "$load" 2>/dev/null || fail "pgbench failed: $(cat "$work/run")"
+        [ -e "$work/stop" ] || kill -0 "$load" 2>/dev/null || fail "pgbench failed: $(cat "$work/run")"
         ((SECONDS < until)) || fail "waited in vain until $1: $(on 1 balance --explain 2>&1)"
         sleep 2
     done
@@ -42,9 +42,13 @@ is_near_share() { # FIELD
 
 is_balanced() { # NODES
     on 1 balance --json >"$work/balance" 2>/dev/null && grep -q '"running":\[\]' "$work/balance" &&
-        ! grep -qE '"kind":"(move|leader)"' "$work/balance" &&
+        ! grep -q '"kind":"move"' "$work/balance" &&
         [ "$(of_ready replicas | wc -l)" -eq "$1" ] && [ "$(replicas)" -eq $((3 * $(shards))) ] &&
-        is_near_share replicas && is_near_share bytes && is_near_share leaders
+        is_near_share replicas && is_near_share bytes
+}
+
+has_even_leaders() {
+    is_balanced 3 && ! grep -q '"kind":"leader"' "$work/balance" && is_near_share leaders
 }
 
 shards() {
@@ -95,7 +99,7 @@ check_commits() {
 
 begin_cluster --disk held
 pgbench -i -q "$(sql_url 1 2 3)"
-on 1 cluster set balance.delay=3s node.replace_after=10s split.size=350KiB >/dev/null
+on 1 cluster set balance.delay=3s node.replace_after=10s split.size=220KiB >/dev/null
 : >"$work/moves"
 moved_before=0
 run_pgbench &
@@ -120,5 +124,6 @@ check_moved 1 4
 
 touch "$work/stop"
 wait "$load" || fail "pgbench failed: $(cat "$work/run")"
+await "the leaders are spread again" has_even_leaders
 check_commits
 check_balances "$(sql_url 1)"
