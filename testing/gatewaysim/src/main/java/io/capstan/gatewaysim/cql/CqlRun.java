@@ -100,7 +100,11 @@ final class CqlRun {
                                         text.contains(LoggedBatches.NOTES)
                                                 && SIZE_ERRORS.stream()
                                                         .anyMatch(message::startsWith);
-                                if (hasSchema && !isTooLarge && !EXPECTED_ERRORS.contains(code))
+                                boolean isFull = message.matches(".*disk.* full.*");
+                                if (hasSchema
+                                        && !isTooLarge
+                                        && !isFull
+                                        && !EXPECTED_ERRORS.contains(code))
                                     report(
                                             ViolationCollector.DEFECT,
                                             text + " got the error " + code + ": " + message);

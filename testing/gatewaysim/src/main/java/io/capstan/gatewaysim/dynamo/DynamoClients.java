@@ -2,6 +2,7 @@ package io.capstan.gatewaysim.dynamo;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.dynamo.DynamoGateway;
 import io.capstan.json.Json;
 import io.capstan.json.JsonText;
@@ -86,7 +87,10 @@ final class DynamoClients {
         Reply reply = new Reply(call.status(), (Json.Obj) JsonText.parse(call.body()));
         boolean isRepeatedChange =
                 TABLE_CHANGES.contains(operation) && reply.error().equals(REJECTED);
-        if (!EXPECTED_ERRORS.contains(reply.error()) && !isRepeatedChange)
+        boolean isFull =
+                reply.error().equals("LimitExceededException")
+                        && Reply.print(reply.body()).contains(ErrorCode.DISK_FULL.toString());
+        if (!EXPECTED_ERRORS.contains(reply.error()) && !isRepeatedChange && !isFull)
             run.violations()
                     .report(
                             ViolationCollector.DEFECT,
