@@ -17,6 +17,7 @@ public final class CqlCall {
     static final int UNAVAILABLE = 0x1000;
     static final int OVERLOADED = 0x1001;
     static final int BOOTSTRAPPING = 0x1002;
+    static final int INVALID = 0x2200;
     private static final int WRITE_TIMEOUT = 0x1100;
     private static final int READ_TIMEOUT = 0x1200;
 

@@ -96,15 +96,7 @@ final class CqlRun {
                                 mark(CqlPlan.Mark.OUTCOME_UNKNOWN);
                             if (answer instanceof Answer.Refused(int code, String message)) {
                                 if (code == CqlCall.UNAVAILABLE) mark(CqlPlan.Mark.UNAVAILABLE);
-                                boolean isTooLarge =
-                                        text.contains(LoggedBatches.NOTES)
-                                                && SIZE_ERRORS.stream()
-                                                        .anyMatch(message::startsWith);
-                                boolean isFull = message.matches(".*disk.* full.*");
-                                if (hasSchema
-                                        && !isTooLarge
-                                        && !isFull
-                                        && !EXPECTED_ERRORS.contains(code))
+                                if (hasSchema && !isExpected(text, code, message))
                                     report(
                                             ViolationCollector.DEFECT,
                                             text + " got the error " + code + ": " + message);
@@ -114,6 +106,14 @@ final class CqlRun {
                         });
         after(PATIENCE, call::abandon);
         call.start();
+    }
+
+    private static boolean isExpected(String statement, int code, String message) {
+        if (code != CqlCall.INVALID) return EXPECTED_ERRORS.contains(code);
+        boolean isTooLarge =
+                statement.contains(LoggedBatches.NOTES)
+                        && SIZE_ERRORS.stream().anyMatch(message::startsWith);
+        return isTooLarge || message.matches(".*disk.* full.*");
     }
 
     private void count(String text, Answer answer) {
