@@ -47,7 +47,11 @@ final class LinearizableGuaranteeText {
     }
 
     private String readsLine() {
-        String dirty = conditional ? "; weaker reads may show a write that is never committed" : "";
+        String dirty =
+                conditional
+                        ? "; reads at eventual, bounded or read_your_writes may show a write"
+                                + " that is never committed"
+                        : "";
         return policy.consistency()
                 + "; a request may ask for any level"
                 + policy.floor().map(least -> ", never below " + least).orElse("")

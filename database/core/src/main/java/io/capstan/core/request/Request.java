@@ -57,6 +57,11 @@ public record Request(
                 tag, relay, table, shard, epoch, level, replicaCount, token, trace, operation);
     }
 
+    public Request withLevel(Consistency other) {
+        return new Request(
+                tag, origin, table, shard, epoch, other, replicaCount, token, trace, operation);
+    }
+
     public Request withReplicaCount(ReplicaCount count) {
         return new Request(tag, origin, table, shard, epoch, level, count, token, trace, operation);
     }

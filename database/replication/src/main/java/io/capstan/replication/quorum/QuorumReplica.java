@@ -1,7 +1,6 @@
 package io.capstan.replication.quorum;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.policy.PolicyChange;
@@ -307,7 +306,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
         reads.repairAcknowledged(from.replica(), ask);
     }
 
-    private void requested(Request request) {
+    private void requested(Request received) {
+        Request request = state.atSafeLevel(received);
         if (!state.isMember()) {
             state.refuse(
                     request.id(),
@@ -338,9 +338,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
             case FeedPoll _ -> throw Invariant.violation("the node answers polls itself");
             case Query.Digest digest -> digest(request, digest);
             case Query.Get get
-                    when state.sizes.isConditional()
-                            && request.level() instanceof Consistency.Linearizable
-                            && !state.localQuorums.applyTo(request) ->
+                    when state.readsRegisters(request) && !state.localQuorums.applyTo(request) ->
                     registers.reads().read(request, get);
             case Query query -> reads.read(request, query);
             case AdminOperation.ChangeMembers change ->

@@ -7,6 +7,7 @@ import io.capstan.checker.streaming.StreamingCausalChecker;
 import io.capstan.checker.streaming.StreamingSessionChecker;
 import io.capstan.checker.streaming.StreamingStalenessChecker;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.Guarantees;
@@ -48,6 +49,8 @@ public final class ConsistencyLevelCheck implements OperationObserver {
     /// Tables at which no level and no number of replicas finds the newest write for certain.
     private final Set<String> convergingTables = new TreeSet<>();
 
+    private final Set<String> registerTables = new TreeSet<>();
+
     private boolean converged;
     private final TreeSet<String> siblingTables = new TreeSet<>();
     private final Map<String, TreeMap<Long, ClientOperation>> operationsByVersion = new TreeMap<>();
@@ -88,6 +91,8 @@ public final class ConsistencyLevelCheck implements OperationObserver {
         else if (!policy.has(Trait.LINEARIZABLE)) convergingTables.add(table);
         if (policy.quorum().filter(its -> its.conflict() == ConflictRule.SIBLINGS).isPresent())
             siblingTables.add(table);
+        if (policy.quorum().filter(QuorumPolicy::conditional).isPresent())
+            registerTables.add(table);
     }
 
     @Override
@@ -124,9 +129,29 @@ public final class ConsistencyLevelCheck implements OperationObserver {
         Optional<GuaranteeViolation> violation =
                 operation.isRead() ? read(operation, before) : wrote(operation, before);
         violation.ifPresent(found -> reportViolation(operation, found));
-        operationsByVersion
-                .computeIfAbsent(operation.tableAndKey(), k -> new TreeMap<>())
-                .putIfAbsent(operation.stamp().value(), operation);
+        if (!mayShowUnchosen(operation))
+            versionsOfKey(operation).putIfAbsent(operation.stamp().value(), operation);
+    }
+
+    private TreeMap<Long, ClientOperation> versionsOfKey(ClientOperation operation) {
+        return operationsByVersion.computeIfAbsent(operation.tableAndKey(), _ -> new TreeMap<>());
+    }
+
+    private boolean mayShowUnchosen(ClientOperation operation) {
+        return operation.isRead()
+                && registerTables.contains(operation.table())
+                && !operation.level().isAtLeast(Consistency.MONOTONIC_READS);
+    }
+
+    /// A proposal that may never be chosen binds no later read. It counts as the newest version up
+    /// to it that is known to be chosen.
+    private long versionRead(ClientOperation read) {
+        long found = read.stamp().value();
+        Long version =
+                mayShowUnchosen(read) ? versionsOfKey(read).floorKey(found) : Long.valueOf(found);
+        return version == null || version == HybridTime.ZERO.value()
+                ? StreamingSessionChecker.NO_VERSION
+                : version;
     }
 
     /// One of several concurrent values, which have no version to compare.
@@ -147,7 +172,7 @@ public final class ConsistencyLevelCheck implements OperationObserver {
 
     private Optional<GuaranteeViolation> read(ClientOperation operation, RequiredVersions before) {
         boolean nothing = operation.stamp().equals(HybridTime.ZERO);
-        long version = nothing ? StreamingSessionChecker.NO_VERSION : operation.stamp().value();
+        long version = versionRead(operation);
         long gone =
                 nothing
                         ? allowedAnomalies.newestPossiblyRemoved(operation)
@@ -220,10 +245,7 @@ public final class ConsistencyLevelCheck implements OperationObserver {
 
     /// Reports the operation together with the one that it contradicts.
     private void reportViolation(ClientOperation operation, GuaranteeViolation violation) {
-        ClientOperation missed =
-                operationsByVersion
-                        .getOrDefault(operation.tableAndKey(), new TreeMap<>())
-                        .get(violation.expectedVersion());
+        ClientOperation missed = versionsOfKey(operation).get(violation.expectedVersion());
         String other =
                 missed == null
                         ? "a version of " + new HybridTime(violation.expectedVersion())

@@ -1,5 +1,6 @@
 package io.capstan.sim.invariant;
 
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.Guarantees;
@@ -7,21 +8,20 @@ import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.OperationObserver;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /// Checks that every value that a read finds was written to that key, and never by a write that was
 /// refused: a refusal guarantees that the write has no effect and will have none.
 ///
-/// This holds for every level and protocol, with one exception: on a table with registers or lossy
-/// failovers, a read below linearizable may show a change that is not chosen in the end. Every
-/// value is written only once.
+/// This holds for every level and protocol, with two exceptions, where a read may show a change
+/// that is not chosen in the end: below linearizable on a table with lossy failovers, and on a
+/// table with registers at a level that may go backwards. Every value is written only once.
 public final class ReadOriginCheck implements OperationObserver {
     private final ViolationCollector violations;
     private final Map<String, ClientOperation> writes = new LinkedHashMap<>();
 
-    /// The tables whose rows are registers, and those that may lose an attempt of a write.
-    private final Set<String> registerTables = new TreeSet<>();
+    /// For the tables that may lose an attempt of a write: the weakest level that never shows one.
+    private final Map<String, Consistency> safeLevels = new TreeMap<>();
 
     /// The first read that found each value.
     private final Map<String, ClientOperation> firstReaders = new LinkedHashMap<>();
@@ -32,8 +32,10 @@ public final class ReadOriginCheck implements OperationObserver {
 
     @Override
     public void tableAdded(String table, Guarantees guarantees) {
-        if (guarantees.policy().quorum().filter(QuorumPolicy::conditional).isPresent()
-                || guarantees.policy().has(Trait.LOSSY_FAILOVER)) registerTables.add(table);
+        if (guarantees.policy().has(Trait.LOSSY_FAILOVER))
+            safeLevels.put(table, Consistency.LINEARIZABLE);
+        else if (guarantees.policy().quorum().filter(QuorumPolicy::conditional).isPresent())
+            safeLevels.put(table, Consistency.MONOTONIC_READS);
     }
 
     @Override
@@ -68,7 +70,8 @@ public final class ReadOriginCheck implements OperationObserver {
                     read + "\nNo client has written " + word + " to this key.");
             return;
         }
-        if (registerTables.contains(read.table()) && !read.isLinearizable()) return;
+        if (!read.level().isAtLeast(safeLevels.getOrDefault(read.table(), Consistency.EVENTUAL)))
+            return;
         firstReaders.putIfAbsent(word, read);
         if (isWithoutEffect(write)) reportReadOfRefusedWrite(read, word);
     }

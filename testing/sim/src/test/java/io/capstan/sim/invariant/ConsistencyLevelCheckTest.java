@@ -53,6 +53,20 @@ class ConsistencyLevelCheckTest {
         assertThat(harness.explanation()).contains("That breaks read your writes");
     }
 
+    @Test
+    void aWeakReadOfARegisterBindsItsSessionOnlyToChosenVersions() {
+        harness.createTable("t", "replication=quorum,conflict=lww,conditional=on");
+        harness.write(2, "t/a", "v1", 1);
+        harness.write(2, "t/a", "v2", 2);
+        harness.invoke(2, ClientOperation.Kind.PUT, "t/a", "v3");
+        harness.read(1, "t/a", Consistency.EVENTUAL, "v3", 3);
+        harness.read(1, "t/a", Consistency.MONOTONIC_READS, "v2", 2);
+        assertThat(harness.explanation()).isEmpty();
+        harness.read(3, "t/a", Consistency.EVENTUAL, "v3", 3);
+        harness.read(3, "t/a", Consistency.MONOTONIC_READS, "v1", 1);
+        assertThat(harness.explanation()).contains("That breaks monotonic reads");
+    }
+
     /// Table `s` keeps concurrent values, which have no versions to compare.
     @Test
     void causalityHoldsAcrossTables() {

@@ -41,13 +41,13 @@ class ReadOriginCheckTest {
     }
 
     @Test
-    void anUnchosenRegisterValueMayBeReadOnlyBelowLinearizable() {
+    void anUnchosenRegisterValueMayBeReadOnlyAtLevelsThatMayGoBackwards() {
         harness.createTable("t", "replication=quorum,conflict=lww,conditional=on");
         ClientOperation write = harness.invoke(1, ClientOperation.Kind.CAS, "t/a", "v1");
         harness.read(2, "t/a", Consistency.EVENTUAL, "v1", 1);
         harness.complete(write, ClientOperation.Result.MISMATCH, "", 0);
         assertThat(harness.explanation()).isEmpty();
-        harness.read(2, "t/a", Consistency.LINEARIZABLE, "v1", 1);
+        harness.read(2, "t/a", Consistency.MONOTONIC_READS, "v1", 1);
         assertThat(harness.explanation()).contains("found the value of a refused write");
     }
 

@@ -4,6 +4,8 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.QuorumSizes;
+import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -143,6 +145,19 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
     /// Publishes a coverage mark the first time it is reached.
     public void mark(QuorumMark mark) {
         if (marked.add(mark)) out.publish(new ActorEvent.MarkReached(mark));
+    }
+
+    /// Raises a read of registers that must not go backwards to `linearizable`. One replica may
+    /// hold a proposal that is never chosen: a read of it finds B, and the next one A again.
+    public Request atSafeLevel(Request request) {
+        if (!sizes.isConditional()
+                || readsRegisters(request)
+                || !(request.operation() instanceof Query)
+                || !request.level().isAtLeast(Consistency.MONOTONIC_READS)) return request;
+        Request raised = request.withLevel(Consistency.LINEARIZABLE);
+        return request.replicaCount().isLocal()
+                ? raised.withReplicaCount(ReplicaCount.AS_TABLE)
+                : raised;
     }
 
     /// Whether the request reads each row by its own consensus.
