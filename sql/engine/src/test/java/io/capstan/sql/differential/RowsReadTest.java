@@ -122,6 +122,9 @@ final class RowsReadTest {
         List<String> failures = new ArrayList<>();
         for (Case each : generate(kind, 10 * ROUNDS)) {
             runOnBoth("BEGIN");
+            // PostgreSQL 15.18 can prune a DEFAULT partition whose rows match one side of an OR.
+            assertThat(postgres.run("SET LOCAL enable_partition_pruning = off"))
+                    .isInstanceOf(Answer.Success.class);
             difference(each).ifPresent(failures::add);
             runOnBoth("ROLLBACK");
         }
