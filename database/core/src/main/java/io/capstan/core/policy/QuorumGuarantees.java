@@ -45,7 +45,7 @@ final class QuorumGuarantees {
         QuorumSizes sizes = new QuorumSizes(policy);
         int replicas = policy.replicas();
         int read = sizes.readQuorum(Consistency.LINEARIZABLE, ReplicaCount.AS_TABLE);
-        boolean linearizable = policy.consistency() instanceof Consistency.Linearizable;
+        boolean linearizable = sizes.readsLinearizably(policy.consistency());
         List<Consistency> levels = new ArrayList<>(LEVELS);
         levels.addFirst(Consistency.LINEARIZABLE);
         return new Guarantees(

@@ -25,6 +25,14 @@ public record QuorumSizes(TablePolicy policy) {
         return policy.quorum().filter(QuorumPolicy::conditional).isPresent();
     }
 
+    /// Whether a read at this level is served as a linearizable one. A replica of a register may
+    /// hold a proposal B that is never chosen: a read of it finds B, and the next one the earlier
+    /// value A. So levels that must not go backwards need the register's majority.
+    public boolean readsLinearizably(Consistency level) {
+        return level.isAtLeast(
+                isConditional() ? Consistency.MONOTONIC_READS : Consistency.LINEARIZABLE);
+    }
+
     /// How many replicas a linearizable write asks for the newest version before it writes.
     public int timestampQuorum() {
         return quorumPolicy().readQuorum().resolve(policy.replicas());
@@ -49,8 +57,7 @@ public record QuorumSizes(TablePolicy policy) {
     public int readQuorum(Consistency level, ReplicaCount asked) {
         int replicas = policy.replicas();
         if (!supportsLinearizable()) return asked.resolve(replicas, quorumPolicy().readQuorum());
-        if (!(level instanceof Consistency.Linearizable))
-            return asked.resolve(replicas, ReplicaCount.ONE);
+        if (!readsLinearizably(level)) return asked.resolve(replicas, ReplicaCount.ONE);
         int least = Math.max(timestampQuorum(), quorumPolicy().writeQuorum().resolve(replicas));
         return Math.max(least, asked.resolve(replicas, quorumPolicy().readQuorum()));
     }

@@ -64,6 +64,14 @@ class LinearizableOptionsTest {
     }
 
     @Test
+    void readsOfRegistersThatMustNotGoBackwardsNeedAMajority() {
+        QuorumSizes sizes = new QuorumSizes(policy("conditional=on"));
+        assertThat(sizes.readQuorum(Consistency.CAUSAL, ReplicaCount.ONE)).isEqualTo(2);
+        assertThat(sizes.readQuorum(Consistency.MONOTONIC_READS, ReplicaCount.ONE)).isEqualTo(2);
+        assertThat(sizes.readQuorum(Consistency.READ_YOUR_WRITES, ReplicaCount.ONE)).isEqualTo(1);
+    }
+
+    @Test
     void aPolicyRoundTripsThroughItsOptions() {
         TablePolicy policy = policy("conditional=on consistency=causal replicas=5");
         assertThat(PolicyOptions.parse(PolicyOptions.toOptions(policy)))

@@ -147,13 +147,11 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
         if (marked.add(mark)) out.publish(new ActorEvent.MarkReached(mark));
     }
 
-    /// Raises a read of registers that must not go backwards to `linearizable`. One replica may
-    /// hold a proposal that is never chosen: a read of it finds B, and the next one A again.
+    /// The request at the level at which it is served ([QuorumSizes#readsLinearizably]).
     public Request atSafeLevel(Request request) {
-        if (!sizes.isConditional()
-                || readsRegisters(request)
+        if (request.level() instanceof Consistency.Linearizable
                 || !(request.operation() instanceof Query)
-                || !request.level().isAtLeast(Consistency.MONOTONIC_READS)) return request;
+                || !sizes.readsLinearizably(request.level())) return request;
         Request raised = request.withLevel(Consistency.LINEARIZABLE);
         return request.replicaCount().isLocal()
                 ? raised.withReplicaCount(ReplicaCount.AS_TABLE)
