@@ -129,8 +129,9 @@ public record TableGuarantees(String card, List<Level> levels) {
                                         + " of "
                                         + policy.replicas()
                                         + " replicas answers";
+        boolean isRaised = new QuorumSizes(policy).readsLinearizably(level);
         return side
-                + switch (level) {
+                + switch (isRaised ? Consistency.LINEARIZABLE : level) {
                     case Consistency.Linearizable _ -> ". The other refuses.";
                     case Consistency.Bounded(Duration bound) ->
                             ", but refuses after "

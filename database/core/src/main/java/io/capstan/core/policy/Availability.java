@@ -35,6 +35,7 @@ public record Availability(
         Requirement few = Requirement.ofReads(table, mode.level());
         Requirement current =
                 table.policy().has(Trait.ONE_ORDER)
+                                || new QuorumSizes(table.policy()).readsLinearizably(mode.level())
                         ? Requirement.ofWrites(table)
                         : few.and(Requirement.of(table.policy().replicas()));
         Availability always = new Availability(Kind.READ, mode, label, current);

@@ -47,16 +47,16 @@ final class LinearizableGuaranteeText {
     }
 
     private String readsLine() {
-        String dirty =
+        String registers =
                 conditional
-                        ? "; reads at eventual, bounded or read_your_writes may show a write"
-                                + " that is never committed"
+                        ? "; causal and monotonic_reads are served as linearizable, and other levels"
+                                + " may show a write that is never committed"
                         : "";
         return policy.consistency()
                 + "; a request may ask for any level"
                 + policy.floor().map(least -> ", never below " + least).orElse("")
                 + "; linearizable applies to each row separately"
-                + dirty;
+                + registers;
     }
 
     private String survivesLine() {

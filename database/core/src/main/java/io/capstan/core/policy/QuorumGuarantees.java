@@ -40,7 +40,7 @@ final class QuorumGuarantees {
                 : notLinearizable(policy);
     }
 
-    /// Weaker reads ask one replica, so they succeed wherever one can be reached.
+    /// Reads at `eventual` ask one replica, so they succeed wherever one can be reached.
     private static Guarantees linearizable(TablePolicy policy) {
         QuorumSizes sizes = new QuorumSizes(policy);
         int replicas = policy.replicas();

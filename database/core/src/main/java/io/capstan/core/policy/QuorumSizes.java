@@ -11,7 +11,7 @@ import io.capstan.core.quorum.ReplicaCount;
 /// its rows are registers (`conditional=on`). On such a table R and W are minimums for writes and
 /// linearizable reads: a request may name more replicas, never fewer. A linearizable read asks as
 /// many replicas as a write, because as many must hold what it returns. Weaker reads ask one
-/// replica unless they name a number.
+/// replica unless they name a number, or are [served as linearizable][#readsLinearizably].
 ///
 /// For `local_majority` the numbers are 1, and a majority of the region's replicas is needed
 /// besides.

@@ -46,6 +46,15 @@ class FrontendCardTest {
     }
 
     @Test
+    void aMajorityServesCausalReadsOfRegisters() {
+        assertThat(
+                        card(
+                                "sql.shop.table_7",
+                                "replication=quorum conflict=lww conditional=on consistency=causal"))
+                .contains("2 of 3 replicas serves reads, writes", "1 of 3 replicas down");
+    }
+
+    @Test
     void aFloorRemovesTheWeakMode() {
         Guarantees table = table("consistency_floor=linearizable");
         assertThat(derived(Frontend.SQL, table).modes()).allMatch(AccessMode::isLinearizable);

@@ -3,6 +3,7 @@ package io.capstan.replication.quorum.read;
 import static io.capstan.core.request.Refusal.refused;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
@@ -52,7 +53,16 @@ final class ReadRefusals {
                 needs(needed)
                         + " replicas to answer: "
                         + state.describeLiveness()
-                        + ". Retry, or ask for fewer replicas");
+                        + advice(request, needed));
+    }
+
+    /// No linearizable read can name fewer replicas than the table does.
+    private String advice(Request request, int needed) {
+        boolean isLeast =
+                state.sizes.readsLinearizably(request.level())
+                        && needed == state.sizes.readQuorum(request.level(), ReplicaCount.ONE);
+        return ". Retry, or "
+                + (isLeast ? "read with consistency=eventual" : "ask for fewer replicas");
     }
 
     /// Whether the table does not support the level. The client's node may not know the table yet,
@@ -113,6 +123,6 @@ final class ReadRefusals {
                         + reading.answers.size()
                         + " did: "
                         + state.describeLiveness()
-                        + ". Retry, or ask for fewer replicas");
+                        + advice(reading.request, reading.needed));
     }
 }
