@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -133,7 +134,7 @@ public final class ConsistencyLevelCheck implements OperationObserver {
             versionsOfKey(operation).putIfAbsent(operation.stamp().value(), operation);
     }
 
-    private TreeMap<Long, ClientOperation> versionsOfKey(ClientOperation operation) {
+    private NavigableMap<Long, ClientOperation> versionsOfKey(ClientOperation operation) {
         return operationsByVersion.computeIfAbsent(operation.tableAndKey(), _ -> new TreeMap<>());
     }
 
