@@ -363,7 +363,8 @@ public final class Transaction implements AutoCloseable {
     }
 
     /// Makes this time the snapshot. Only for a transaction above READ COMMITTED, before its first
-    /// read. A read fails with `CAP-1202` if the versions of that time are gone.
+    /// read. A read fails with `CAP-1202` if the versions of that time are gone. If the time comes
+    /// from a faster clock, the first read waits for the client's; over 30 s ahead it is refused.
     public void readAt(HybridTime time) {
         port.run(() -> core.readAt(time));
     }
@@ -371,7 +372,7 @@ public final class Transaction implements AutoCloseable {
     /// The time as of which it has last read, which another transaction can [read at][#readAt].
     /// Zero before its first read. Call it while no read is running.
     public HybridTime snapshotTime() {
-        return core.snapshotInUse().time();
+        return port.call(core::snapshotTime);
     }
 
     /// A wait for a lock fails with `CAP-1803` within 200 ms after the condition becomes true. It

@@ -52,9 +52,6 @@ public final class TransactionCore {
     private static final int RUN_THAT_LOCKS_KEYS = 3;
     private static final int RUN_THAT_LOCKS_SCANS = 4;
 
-    /// A chosen snapshot may be this far ahead of the transaction's start, because clocks differ.
-    private static final long MAX_LEAD_MILLIS = 250;
-
     private final TransactionRequests requests;
     private final int run;
     private final TransactionBuffer buffer = new TransactionBuffer();
@@ -201,12 +198,18 @@ public final class TransactionCore {
         if (requests.options.isolation() == Isolation.READ_COMMITTED
                 || buffer.hasReads()
                 || time.equals(HybridTime.ZERO)
-                || time.millis() > id().startMillis() + MAX_LEAD_MILLIS)
+                || requests.isAheadOfAllClocks(time))
             throw new TransactionFailure(
                     ErrorCode.MALFORMED,
                     "only a transaction above READ COMMITTED can choose the time of its"
                             + " snapshot, before its first read, and only a past one");
+        requests.delayUntilNear(time);
         reads.pin(time);
+    }
+
+    /// [#snapshotInUse] may be earlier: it stays behind for a held snapshot, and after a move.
+    public HybridTime snapshotTime() {
+        return reads.holdsSnapshot() ? reads.snapshot() : reads.inUse.time();
     }
 
     /// A wait for a lock fails with `CAP-1803` soon after the condition becomes true.

@@ -12,6 +12,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitShortcuts;
@@ -19,12 +20,20 @@ import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 /// Sends the requests of one transaction within its deadline, and numbers its attempts.
 final class TransactionRequests {
     private static final TableId NO_TABLE = new TableId(0);
     private static final Duration LEAST_TIME = Duration.ofMillis(1);
+
+    /// A request names no chosen time that is further ahead of the client's clock, because a read
+    /// moves its shard's timestamps there.
+    private static final long MAX_SENT_LEAD_MILLIS = 250;
+
+    /// Three times the largest `clock.max_error`: no timestamp of the cluster is further ahead.
+    private static final long MAX_CLOCK_LEAD_MILLIS = 30_000;
 
     final TransactionPort port;
     final TransactionOptions options;
@@ -33,7 +42,10 @@ final class TransactionRequests {
     boolean touchedCommitWaitTable;
 
     final int partRows;
-    private final long deadlineNanos;
+    private final long startNanos;
+
+    /// Requests wait until the transaction is this old.
+    private Duration leastAge = Duration.ZERO;
 
     /// It never commits, so it has no deadline, and a deadlock does not end it.
     boolean onlyHoldsLocks;
@@ -49,7 +61,7 @@ final class TransactionRequests {
         this.port = port;
         this.options = options;
         this.partRows = partRows;
-        deadlineNanos = port.monotonicNanos() + options.deadline().toNanos();
+        startNanos = port.monotonicNanos();
         random = new Randomness(id.nonce());
         attempt = Attempt.first(id);
     }
@@ -68,9 +80,27 @@ final class TransactionRequests {
         attempt = attempt.next();
     }
 
+    private Duration age() {
+        return Duration.ofNanos(port.monotonicNanos() - startNanos);
+    }
+
     private Duration remaining() {
-        if (onlyHoldsLocks) return options.deadline();
-        return Duration.ofNanos(deadlineNanos - port.monotonicNanos());
+        return onlyHoldsLocks ? options.deadline() : options.deadline().minus(age());
+    }
+
+    private Duration ageAt(HybridTime time) {
+        return Duration.ofMillis(time.millis() - attempt.transaction().startMillis());
+    }
+
+    boolean isAheadOfAllClocks(HybridTime time) {
+        return ageAt(time).minus(age()).toMillis() > MAX_CLOCK_LEAD_MILLIS;
+    }
+
+    /// Holds requests back while a chosen time is too far ahead, at most until the deadline. For a
+    /// snapshot from a node whose clock is 400 ms faster, they wait 150 ms.
+    void delayUntilNear(HybridTime time) {
+        Duration near = ageAt(time).minusMillis(MAX_SENT_LEAD_MILLIS);
+        leastAge = Collections.min(List.of(near, options.deadline()));
     }
 
     /// The age that the transaction can reach while its next request is repeated.
@@ -113,6 +143,8 @@ final class TransactionRequests {
     }
 
     private Promise<Outcome> send(TableId table, Consistency level, Operation operation) {
+        if (leastAge.isPositive() && leastAge.compareTo(age()) > 0)
+            return pause(leastAge.minus(age())).then(unused -> send(table, level, operation));
         Duration remaining = remaining();
         if (remaining.compareTo(LEAST_TIME) < 0) throw expired();
         Promise<Outcome> result = new Promise<>();
@@ -144,10 +176,12 @@ final class TransactionRequests {
 
     /// A random pause that doubles with each failure, up to a quarter of a second.
     Promise<Promise.Nothing> backOff(int failures) {
+        return pause(Duration.ofNanos(random.below(1_000_000L << Math.min(failures, 8))));
+    }
+
+    private Promise<Promise.Nothing> pause(Duration delay) {
         Promise<Promise.Nothing> result = new Promise<>();
-        port.schedule(
-                Duration.ofNanos(random.below(1_000_000L << Math.min(failures, 8))),
-                () -> result.complete(Promise.Nothing.NOTHING));
+        port.schedule(delay, () -> result.complete(Promise.Nothing.NOTHING));
         return result;
     }
 }
