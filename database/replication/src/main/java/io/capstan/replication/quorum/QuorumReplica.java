@@ -307,7 +307,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     }
 
     private void requested(Request received) {
-        Request request = state.atSafeLevel(received);
+        Request request = state.atServedLevel(received);
         if (!state.isMember()) {
             state.refuse(
                     request.id(),
@@ -337,9 +337,6 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                                     + " with replication=raft");
             case FeedPoll _ -> throw Invariant.violation("the node answers polls itself");
             case Query.Digest digest -> digest(request, digest);
-            case Query.Get get
-                    when state.readsRegisters(request) && !state.localQuorums.applyTo(request) ->
-                    registers.reads().read(request, get);
             case Query query -> reads.read(request, query);
             case AdminOperation.ChangeMembers change ->
                     reconfiguration.updates.changeRequested(request, change);

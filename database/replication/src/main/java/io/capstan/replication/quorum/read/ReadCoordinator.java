@@ -93,6 +93,10 @@ public final class ReadCoordinator {
             state.out.reply(request.id(), refused.get());
             return;
         }
+        if (query instanceof Query.Get get && state.readsRegisters(request)) {
+            registers.reads().read(request, get);
+            return;
+        }
         int needed = state.sizes.readQuorum(request.level(), request.replicaCount());
         begin(
                 new PendingRead(

@@ -148,7 +148,7 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
     }
 
     /// The request at the level at which it is served ([QuorumSizes#readsLinearizably]).
-    public Request atSafeLevel(Request request) {
+    public Request atServedLevel(Request request) {
         if (request.level() instanceof Consistency.Linearizable
                 || !(request.operation() instanceof Query)
                 || !sizes.readsLinearizably(request.level())) return request;

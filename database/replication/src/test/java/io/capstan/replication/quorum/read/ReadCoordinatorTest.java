@@ -23,6 +23,7 @@ import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.Timer;
 import io.capstan.replication.merge.MutationHeader;
 import io.capstan.replication.quorum.ReplicaHarness;
@@ -39,10 +40,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Which replicas a read waits for, and which it skips.
 class ReadCoordinatorTest {
     private static final Mutation.Put PUT = new Mutation.Put(Bytes.utf8("k"), Bytes.utf8("v"));
+
+    @ParameterizedTest
+    @CsvSource({"on, read with consistency=eventual", "off, ask for fewer replicas"})
+    void aMinorityRefusesAGetAtOnceAndNamesTheDeadNodes(String conditional, String advice) {
+        ReplicaHarness reader = new ReplicaHarness(1, Map.of("conditional", conditional));
+        reader.livenessChanged(2, Liveness.DEAD);
+        reader.livenessChanged(3, Liveness.DEAD);
+        reader.request(reader.readRequest(PUT.key(), Consistency.CAUSAL, VectorClock.EMPTY));
+        assertThat(reader.replies)
+                .singleElement()
+                .asString()
+                .contains("needs 2 of 3", "not reached n2, n3", advice);
+    }
 
     @Test
     void aReplicaThatCannotStoreTheRepairIsSkipped() {
