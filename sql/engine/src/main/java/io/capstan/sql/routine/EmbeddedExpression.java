@@ -37,8 +37,9 @@ public final class EmbeddedExpression extends Embedded {
     public @Nullable Object evaluate(Frame frame) {
         if (sole != null && !isBoundFor(frame)) bindDirectly(sole, frame);
         StatementBinder.Direct bound = direct;
-        // A STABLE routine sees what its statement sees, so a VOLATILE caller must begin one.
-        if (bound == null || (bound.callsStableRoutines() && !frame.isReadOnly()))
+        // A STABLE routine or `lo_get` sees what its statement sees, so a VOLATILE caller must
+        // begin one.
+        if (bound == null || (bound.readsSnapshot() && !frame.isReadOnly()))
             return evaluateQuery(frame);
         if (!bound.namedRoutines().isEmpty())
             frame.session().requireReachable(bound.namedRoutines());

@@ -31,16 +31,23 @@ record LargeObjectFunctions(Arguments call, SessionContext context, LargeObjects
         writing(registry, "lowrite(int4, bytea) int4", LargeObjectFunctions::write);
         writing(registry, "lo_truncate(int4, int4) int4", LargeObjectFunctions::truncate);
         writing(registry, "lo_truncate64(int4, int8) int4", LargeObjectFunctions::truncate);
-        registry.scalar("lo_get(oid) bytea", call -> of(call).get(0, Integer.MAX_VALUE));
-        registry.scalar(
-                "lo_get(oid, int8, int4) bytea", call -> of(call).get(call.int8(1), call.int4(2)));
-        registry.scalar("lo_open(oid, int4) int4", call -> of(call).open());
+        reading(registry, "lo_get(oid) bytea", call -> of(call).get(0, Integer.MAX_VALUE));
+        reading(
+                registry,
+                "lo_get(oid, int8, int4) bytea",
+                call -> of(call).get(call.int8(1), call.int4(2)));
+        reading(registry, "lo_open(oid, int4) int4", call -> of(call).open());
         registry.scalar("lo_close(int4) int4", call -> of(call).close());
-        registry.scalar("loread(int4, int4) bytea", call -> of(call).read());
-        registry.scalar("lo_lseek(int4, int4, int4) int4", call -> of(call).seek());
-        registry.scalar("lo_lseek64(int4, int8, int4) int8", call -> of(call).seek());
+        reading(registry, "loread(int4, int4) bytea", call -> of(call).read());
+        reading(registry, "lo_lseek(int4, int4, int4) int4", call -> of(call).seek());
+        reading(registry, "lo_lseek64(int4, int8, int4) int8", call -> of(call).seek());
         registry.scalar("lo_tell(int4) int4", call -> of(call).descriptor().position());
         registry.scalar("lo_tell64(int4) int8", call -> of(call).descriptor().position());
+    }
+
+    private static void reading(
+            FunctionRegistry registry, String signature, FunctionBody.Reading body) {
+        registry.scalar(signature, body);
     }
 
     private static void writing(

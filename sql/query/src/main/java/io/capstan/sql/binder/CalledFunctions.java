@@ -6,14 +6,23 @@ import io.capstan.sql.function.Volatility;
 ///
 /// @param routines any that a user has defined
 /// @param unbatchable a function that can tell whether rows are processed one by one
+/// @param snapshotReaders a stable routine or a built-in function that reads stored data
 public record CalledFunctions(
-        boolean routines, boolean stableRoutines, boolean volatileRoutines, boolean unbatchable) {
-    static final CalledFunctions NONE = new CalledFunctions(false, false, false, false);
-    static final CalledFunctions UNBATCHABLE = new CalledFunctions(false, false, false, true);
+        boolean routines,
+        boolean stableRoutines,
+        boolean volatileRoutines,
+        boolean unbatchable,
+        boolean snapshotReaders) {
+    static final CalledFunctions NONE = new CalledFunctions(false, false, false, false, false);
+    static final CalledFunctions UNBATCHABLE =
+            new CalledFunctions(false, false, false, true, false);
+    static final CalledFunctions SNAPSHOT_READER =
+            new CalledFunctions(false, false, false, false, true);
 
     static CalledFunctions routine(Volatility volatility) {
         boolean isVolatile = volatility == Volatility.VOLATILE;
-        return new CalledFunctions(true, volatility == Volatility.STABLE, isVolatile, isVolatile);
+        boolean isStable = volatility == Volatility.STABLE;
+        return new CalledFunctions(true, isStable, isVolatile, isVolatile, isStable);
     }
 
     CalledFunctions and(CalledFunctions other) {
@@ -21,6 +30,7 @@ public record CalledFunctions(
                 routines || other.routines,
                 stableRoutines || other.stableRoutines,
                 volatileRoutines || other.volatileRoutines,
-                unbatchable || other.unbatchable);
+                unbatchable || other.unbatchable,
+                snapshotReaders || other.snapshotReaders);
     }
 }

@@ -179,6 +179,8 @@ record FunctionBinder(ExpressionBinder binder) {
         if (function.volatility() == Volatility.VOLATILE) {
             binder.state().noteVolatileCall();
         }
+        if (function.definition().body() instanceof FunctionBody.Reading)
+            binder.state().noteCalls(CalledFunctions.SNAPSHOT_READER);
         if (function.definition().body() instanceof FunctionBody.Writing)
             binder.state().noteRoutine(Volatility.VOLATILE);
         if (!function.definition().isBatchable())

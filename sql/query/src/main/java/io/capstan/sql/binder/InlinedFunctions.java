@@ -266,7 +266,7 @@ public final class InlinedFunctions {
                             && trial.tablesSince(start) <= MAX_TABLES
                             // A volatile function would show the functions that it calls newer
                             // rows.
-                            && !(trial.called().stableRoutines()
+                            && !(trial.called().snapshotReaders()
                                     && body.routine().options().volatility() == Volatility.VOLATILE)
                             // A policy may read its own table through a call, but not through a
                             // subquery.

@@ -109,7 +109,7 @@ public final class StatementBinder {
             Expression expression,
             SqlType type,
             int slotCount,
-            boolean callsStableRoutines,
+            boolean readsSnapshot,
             List<Integer> namedRoutines) {}
 
     /// Null if the expression has an aggregate, window or set-returning call.
@@ -126,7 +126,7 @@ public final class StatementBinder {
                         value,
                         value.type(),
                         state.slots.count(),
-                        state.called().stableRoutines(),
+                        state.called().snapshotReaders(),
                         namedRoutines())
                 : null;
     }

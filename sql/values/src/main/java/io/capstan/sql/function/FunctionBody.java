@@ -36,9 +36,13 @@ public sealed interface FunctionBody {
         }
     }
 
-    /// It writes in the caller's transaction, as a volatile routine may.
+    /// It reads stored data in its statement's snapshot, as a stable routine may.
     @FunctionalInterface
-    interface Writing extends Scalar {}
+    interface Reading extends Scalar {}
+
+    /// It also writes in the caller's transaction, as a volatile routine may.
+    @FunctionalInterface
+    interface Writing extends Reading {}
 
     /// Gives a value for each row. It reads its arguments before it returns.
     @FunctionalInterface

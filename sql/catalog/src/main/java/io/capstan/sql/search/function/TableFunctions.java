@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.search.QueryRewrite;
 import io.capstan.sql.type.RecordValue;
@@ -37,7 +38,9 @@ final class TableFunctions {
         registry.setReturning(
                 "ts_stat(text, text?) (word text, ndoc int4, nentry int4)",
                 TableFunctions::statistics);
-        registry.scalar("ts_rewrite(tsquery, text) tsquery", TableFunctions::rewrite);
+        registry.scalar(
+                "ts_rewrite(tsquery, text) tsquery",
+                (FunctionBody.Reading) TableFunctions::rewrite);
     }
 
     private static Iterator<RecordValue> statistics(Arguments a) {
