@@ -64,6 +64,11 @@ final class ClusterFreshness implements KvFreshness, SnapshotFreshness {
     }
 
     @Override
+    public void forbidMoveByLocks() {
+        transaction.forbidMoveByLocks();
+    }
+
+    @Override
     public Method method() {
         return method;
     }

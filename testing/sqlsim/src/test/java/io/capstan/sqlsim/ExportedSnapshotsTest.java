@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.time.HybridTime;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A second transaction reads at the time of the first one's snapshot: in a parallel dump, and for
 /// a large object that has changed since it was opened.
@@ -68,10 +71,46 @@ class ExportedSnapshotsTest extends SimulatedSqlCases {
         assertThat(run(app, "select encode(loread(0, 1), 'escape')::int")).containsExactly(2L);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"7FFFFFFF-00000000-1", "00000000-00000000-1", "00000003-0000001B-1"})
+    void anIdentifierThatNoNodeHasGivenIsRefused(String snapshot) {
+        assertThatThrownBy(() -> readIn(snapshot))
+                .hasMessage("invalid snapshot identifier: \"" + snapshot + "\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"select from t where id = 2 for update", "update t set n = 3 where id = 2"})
+    void aLockDoesNotMoveASnapshotThatWasExported(String locking) {
+        run(other, BEGIN);
+        var _ = export(other);
+        run(app, "update t set n = 2");
+
+        assertThatThrownBy(() -> run(other, locking))
+                .isInstanceOfSatisfying(
+                        SqlException.class,
+                        error -> assertThat(error.state().code()).isEqualTo("40001"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"lock t in access share mode", "select from t where id = 2 for key share"})
+    void aWeakLockLeavesTheExporterItsRows(String locking) {
+        run(other, BEGIN);
+        var _ = export(other);
+        run(app, "update t set n = 2");
+
+        assertThat(run(other, locking, "select n from t")).containsExactly(1L, 1L);
+    }
+
     @Test
-    void aSnapshotOfTheFarFutureIsRefused() {
-        assertThatThrownBy(() -> readIn("7FFFFFFF-00000000-1"))
-                .hasMessageContaining("only a past one");
+    void aDumpLocksATableThatAnotherHasLockedSinceItsExport() {
+        run(other, BEGIN + ", read only");
+        var _ = export(other);
+        run(app, "begin", "lock t", "update t set n = 2", "commit");
+
+        assertThat(run(other, "lock t in access share mode", "select n from t"))
+                .containsExactly(1L, 1L);
     }
 
     @Test

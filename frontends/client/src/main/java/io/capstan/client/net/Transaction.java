@@ -328,6 +328,12 @@ public final class Transaction implements AutoCloseable {
         port.run(core::forgetUnsettledReads);
     }
 
+    /// See [TransactionCore#forbidMoveByLocks].
+    @Internal
+    public void forbidMoveByLocks() {
+        port.run(core::forbidMoveByLocks);
+    }
+
     /// Under READ COMMITTED, keeps the statement's snapshot while others begin inside it.
     @Internal
     public HeldSnapshot holdSnapshot() {

@@ -134,6 +134,12 @@ public final class TransactionCore {
         reads.fresh.uncertainty.forgetReads();
     }
 
+    /// Makes a lock that would move the snapshot a conflict. Nobody can check what the transactions
+    /// that share the snapshot have read.
+    public void forbidMoveByLocks() {
+        reads.locksMayMoveSnapshot = false;
+    }
+
     public HeldSnapshot holdSnapshot() {
         if (requests.options.isolation() != Isolation.READ_COMMITTED)
             throw new TransactionFailure(
@@ -197,12 +203,11 @@ public final class TransactionCore {
         requireReady();
         if (requests.options.isolation() == Isolation.READ_COMMITTED
                 || buffer.hasReads()
-                || time.equals(HybridTime.ZERO)
-                || requests.isAheadOfAllClocks(time))
+                || time.equals(HybridTime.ZERO))
             throw new TransactionFailure(
                     ErrorCode.MALFORMED,
                     "only a transaction above READ COMMITTED can choose the time of its"
-                            + " snapshot, before its first read, and only a past one");
+                            + " snapshot, before its first read, and not the time zero");
         requests.delayUntilNear(time);
         reads.pin(time);
     }

@@ -74,6 +74,8 @@ final class TransactionReads {
     /// Whether the program marks its statements. A lock then leaves their snapshot where it is.
     boolean hasStatements;
 
+    boolean locksMayMoveSnapshot = true;
+
     TransactionReads(
             TransactionRequests requests, TransactionBuffer buffer, TransactionLocks locks) {
         this.requests = requests;
@@ -246,6 +248,7 @@ final class TransactionReads {
     }
 
     private Promise<Boolean> canMoveSnapshot() {
+        if (!locksMayMoveSnapshot) return Promise.of(false);
         return Promise.from(() -> recheck(latestRead))
                 .map(unused -> true)
                 .recover(TransactionFailure.class, unused -> Promise.of(false));
@@ -445,6 +448,7 @@ final class TransactionReads {
             remember.accept(read);
             if (keepsSnapshot && keepsStatementSnapshot()) return Promise.of(read);
             if (keepsSnapshot && !read.changed()) return Promise.of(read);
+            if (keepsSnapshot && !locksMayMoveSnapshot) throw conflict("a locked row");
             snapshot = done.stamp();
             snapshotUsedCommitWait = waits;
             return hasOtherTimes && !isReadCommitted()

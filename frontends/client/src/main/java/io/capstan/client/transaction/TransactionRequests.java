@@ -88,18 +88,16 @@ final class TransactionRequests {
         return onlyHoldsLocks ? options.deadline() : options.deadline().minus(age());
     }
 
-    private Duration ageAt(HybridTime time) {
-        return Duration.ofMillis(time.millis() - attempt.transaction().startMillis());
-    }
-
-    boolean isAheadOfAllClocks(HybridTime time) {
-        return ageAt(time).minus(age()).toMillis() > MAX_CLOCK_LEAD_MILLIS;
-    }
-
     /// Holds requests back while a chosen time is too far ahead, at most until the deadline. For a
     /// snapshot from a node whose clock is 400 ms faster, they wait 150 ms.
     void delayUntilNear(HybridTime time) {
-        Duration near = ageAt(time).minusMillis(MAX_SENT_LEAD_MILLIS);
+        long afterStartMillis = time.millis() - attempt.transaction().startMillis();
+        if (afterStartMillis - age().toMillis() > MAX_CLOCK_LEAD_MILLIS)
+            throw new TransactionFailure(
+                    ErrorCode.MALFORMED,
+                    "the time of the snapshot is in the future; choose a past one, or check the"
+                            + " clocks with `capstan doctor`");
+        Duration near = Duration.ofMillis(afterStartMillis - MAX_SENT_LEAD_MILLIS);
         leastAge = Collections.min(List.of(near, options.deadline()));
     }
 

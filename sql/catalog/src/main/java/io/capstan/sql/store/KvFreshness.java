@@ -35,6 +35,9 @@ public interface KvFreshness {
     /// Fails with `STALE_SNAPSHOT` now, or no further read does. It can be suspended.
     default void settle() {}
 
+    /// From now on a lock that finds a newer row is a conflict, because others share the snapshot.
+    default void forbidMoveByLocks() {}
+
     /// Whether [#settle] would probably leave the region, and the reads do not.
     default boolean hasDistantLeaders() {
         return false;

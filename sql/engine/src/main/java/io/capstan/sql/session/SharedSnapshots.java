@@ -18,7 +18,9 @@ import java.util.regex.Pattern;
 /// The identifier is the snapshot's time, so it works through every node and needs no record. It
 /// can be used for as long as the database keeps the versions of that time.
 final class SharedSnapshots {
-    private static final Pattern IDENTIFIER = Pattern.compile("([0-7][0-9A-F]{7})-([0-9A-F]{8})-1");
+    /// Those of PostgreSQL begin with `000`. As times they would show the empty database of 1970.
+    private static final Pattern IDENTIFIER =
+            Pattern.compile("(?!000)([0-7][0-9A-F]{7})-([0-9A-F]{8})-1");
 
     private SharedSnapshots() {}
 
@@ -30,6 +32,7 @@ final class SharedSnapshots {
     private static String export(SessionContext context) {
         String digits =
                 HexFormat.of().withUpperCase().toHexDigits(context.transaction().exportSnapshot());
+        context.transaction().store().freshness().forbidMoveByLocks();
         return digits.substring(0, 8) + "-" + digits.substring(8) + "-1";
     }
 
@@ -53,6 +56,8 @@ final class SharedSnapshots {
             state.startWith(
                     SqlTransaction.withSnapshot(context.database(), state.tableLocks(), exported));
         } catch (KvException failure) {
+            if (failure.kind() == KvException.Kind.UNSUPPORTED)
+                throw invalid(identifier).withDetail(String.valueOf(failure.getMessage()));
             if (failure.kind() != KvException.Kind.SNAPSHOT_TOO_OLD) throw failure;
             throw invalid(identifier)
                     .withDetail("The database no longer keeps the versions of its time.");
