@@ -7,6 +7,7 @@ import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.EncryptedLocation;
+import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.VerificationResult;
@@ -23,6 +24,7 @@ import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.secret.SecretKeys;
 import io.capstan.core.time.HybridTime;
 import io.capstan.serving.job.StoredJobs;
+import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.MemoryLocation;
 import io.capstan.sqlsim.sink.SimulatedJobs;
@@ -38,9 +40,9 @@ import org.junit.jupiter.api.Test;
 /// An encrypted, continuous schedule.
 class ScheduledBackupsTest extends SimulatedSqlCases {
     private static final Duration DAY = Duration.ofDays(1);
-    private static final BackupSchedule SCHEDULE =
-            new BackupSchedule("/backups", DAY, Duration.ZERO, DAY, true, DAY, true, 0, 0);
 
+    private BackupSchedule schedule =
+            new BackupSchedule("/backups", DAY, Duration.ZERO, DAY, true, DAY, true, 0, 0);
     private final List<Throwable> defects = new ArrayList<>();
     private final MemoryLocation stored = new MemoryLocation();
     private SecretKeys keys = SecretKeys.of(Bytes.utf8("a".repeat(32)));
@@ -94,7 +96,7 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
                             action,
                             BackupSchedule.KIND,
                             "main",
-                            BackupSchedule.CODEC.encode(SCHEDULE));
+                            BackupSchedule.CODEC.encode(schedule));
                     return true;
                 });
     }
@@ -114,6 +116,23 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
         pass(5);
         assertThat(at(before).manifest().gaps()).isEmpty();
         assertThat(at(before).manifest().table("sql.shop")).isPresent();
+    }
+
+    @Test
+    void aMomentNamesTheRestoreForWhichTheLastBackupLacksADatabase() {
+        Bytes mark = StoredCatalog.mark(StoredCatalog.Stage.OVERWRITING, 1);
+        on(
+                sql.process(),
+                () -> {
+                    sql.process().client().table("sql.shop").put(StoredCatalog.RESTORE_MARK, mark);
+                    return true;
+                });
+        schedule = schedule.withRequest();
+        call(JobCall.Action.ALTER);
+        pass(15);
+        assertThat(at(Moment.latest(files).orElseThrow()).manifest().gaps())
+                .extracting(Gap::text)
+                .containsExactly("sql.shop is missing: it was in the middle of a restore");
     }
 
     @Test

@@ -95,8 +95,27 @@ public record Moment(Manifest manifest, BackupLocation files, List<String> damag
         // All backups lack a database whose restore was given up, but have newer rows of others.
         Manifest later = lastBackup(target, time, isWanted.and(name -> !moment.lacksAllOf(name)));
         return later.time().isAfter(backup.time())
-                ? replay(target, scratch, time, selection, later)
+                ? replay(target, scratch, time, selection, later).withCausesFrom(moment)
                 : moment;
+    }
+
+    /// Only a replay that has a database's rows can tell that it was being restored.
+    private Moment withCausesFrom(Moment other) {
+        Predicate<Gap> isInBoth = gap -> lacksAllOf(gap.table()) && other.lacksAllOf(gap.table());
+        List<Gap> gaps =
+                Stream.concat(
+                                other.manifest.gaps().stream().filter(isInBoth),
+                                manifest.gaps().stream().filter(isInBoth.negate()))
+                        .toList();
+        return new Moment(
+                new Manifest(
+                        manifest.id(),
+                        manifest.time(),
+                        manifest.tables(),
+                        gaps,
+                        manifest.settings()),
+                files,
+                damage);
     }
 
     private boolean lacksAllOf(String name) {
