@@ -26,8 +26,8 @@ record LargeObjectFunctions(Arguments call, SessionContext context, LargeObjects
         writing(registry, "lo_creat(int4) oid", its -> its.create(0).oid());
         writing(registry, "lo_create(oid) oid", its -> its.create(its.call.int8(0)).oid());
         writing(registry, "lo_from_bytea(oid, bytea) oid", LargeObjectFunctions::fromBytes);
-        writing(registry, "lo_put(oid, int8, bytea) void", LargeObjectFunctions::put);
-        writing(registry, "lo_unlink(oid) int4", LargeObjectFunctions::unlink);
+        writingByOid(registry, "lo_put(oid, int8, bytea) void", LargeObjectFunctions::put);
+        writingByOid(registry, "lo_unlink(oid) int4", LargeObjectFunctions::unlink);
         writing(registry, "lowrite(int4, bytea) int4", LargeObjectFunctions::write);
         writing(registry, "lo_truncate(int4, int4) int4", LargeObjectFunctions::truncate);
         writing(registry, "lo_truncate64(int4, int8) int4", LargeObjectFunctions::truncate);
@@ -54,14 +54,24 @@ record LargeObjectFunctions(Arguments call, SessionContext context, LargeObjects
             FunctionRegistry registry,
             String signature,
             Function<LargeObjectFunctions, Object> work) {
-        FunctionBody.Writing body =
-                call -> {
-                    LargeObjectFunctions its = of(call);
-                    its.context.requireReadWrite(call.call().name() + "()");
-                    its.context.allowStaging();
-                    return work.apply(its);
-                };
-        registry.scalar(signature, body);
+        registry.scalar(signature, (FunctionBody.Writing) call -> work.apply(ofWrite(call)));
+    }
+
+    /// These read the object's privileges in the snapshot before they lock it.
+    private static void writingByOid(
+            FunctionRegistry registry,
+            String signature,
+            Function<LargeObjectFunctions, Object> work) {
+        registry.scalar(
+                signature,
+                (FunctionBody.Writing & FunctionBody.Reading) call -> work.apply(ofWrite(call)));
+    }
+
+    private static LargeObjectFunctions ofWrite(Arguments call) {
+        LargeObjectFunctions its = of(call);
+        its.context.requireReadWrite(call.call().name() + "()");
+        its.context.allowStaging();
+        return its;
     }
 
     private static LargeObjectFunctions of(Arguments call) {

@@ -40,9 +40,9 @@ public sealed interface FunctionBody {
     @FunctionalInterface
     interface Reading extends Scalar {}
 
-    /// It also writes in the caller's transaction, as a volatile routine may.
+    /// It writes in the caller's transaction, as a volatile routine may.
     @FunctionalInterface
-    interface Writing extends Reading {}
+    interface Writing extends Scalar {}
 
     /// Gives a value for each row. It reads its arguments before it returns.
     @FunctionalInterface
