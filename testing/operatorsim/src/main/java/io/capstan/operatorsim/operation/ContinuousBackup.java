@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Runs a continuous backup beside all other actions. Now and then it reads all tables as of some
 /// time, and later compares them with what the backup's files give for that time.
@@ -193,13 +194,13 @@ final class ContinuousBackup {
                 () -> "the log refuses " + witness.time + " without a reason: " + lost);
         witness.rows.forEach((entry, rows) -> {
             String name = entry.name();
-            Optional<SavedTable> saved = moment.manifest().table(name);
             if (isExcused(entry, moment.manifest())) return;
-            List<SavedRow> found =
-                    saved.map(table -> lasting(table.read(moment.files()), witness.time))
-                            .orElse(List.of());
+            List<SavedRow> found = rowsOf(name, moment, witness.time);
             threads.require(
-                    found.equals(rows),
+                    found.equals(rows)
+                            || laterNames(moment.manifest())
+                                    .anyMatch(later ->
+                                            rowsOf(later, moment, witness.time).equals(rows)),
                     ViolationCollector.LOST_WRITE,
                     () ->
                             "as of "
@@ -212,6 +213,20 @@ final class ContinuousBackup {
                                     + someOnlyIn(found, rows));
         });
         threads.trace("has compared the log at " + witness.time + " " + lost);
+    }
+
+    private static List<SavedRow> rowsOf(String name, Moment moment, HybridTime time) {
+        return moment.manifest()
+                .table(name)
+                .map(table -> lasting(table.read(moment.files()), time))
+                .orElse(List.of());
+    }
+
+    /// A database that was created and renamed within one segment has only its later name.
+    private static Stream<String> laterNames(Manifest moment) {
+        return moment.gaps().stream()
+                .filter(gap -> gap.text().startsWith("a new database was named"))
+                .map(Gap::table);
     }
 
     /// Whether the moment need not have the table's rows.
@@ -228,9 +243,7 @@ final class ContinuousBackup {
                             .equals(saved.get().options());
         boolean mayBeUnusedKeyspace = !TableSelection.nameFor(table.name()).equals(table.name());
         boolean mayHaveLaterName =
-                table.name().startsWith("sql.copy")
-                        && moment.gaps().stream()
-                                .anyMatch(gap -> gap.text().startsWith("a new database was named"));
+                table.name().startsWith("sql.copy") && laterNames(moment).findAny().isPresent();
         return mayHaveLaterName
                 || mayBeUnusedKeyspace
                 || lacksUnseenTable
