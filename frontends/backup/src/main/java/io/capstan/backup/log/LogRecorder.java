@@ -12,10 +12,12 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,7 +156,7 @@ public final class LogRecorder {
             newest = HybridTime.max(newest, each.position());
         End end = chooseEnd(known.keySet());
         Map<TableId, TableEntry> present = end.tables;
-        if (end.lacksTable) complete.addHole(last.until(), newest.next());
+        boolean lacksTable = end.lacksTable;
         system.record(client, newest, this::add);
         var descriptions = new TableDescriptions(client, clusterVersion);
         obstacle = Optional.empty();
@@ -164,15 +166,25 @@ public final class LogRecorder {
         for (TableEntry table : present.values()) {
             LoggedTable before = known.get(table.id());
             String earlierName = before == null ? "" : before.table().name();
+            Optional<HybridTime> namedAt =
+                    earlierName.equals(table.name())
+                            ? Optional.of(HybridTime.ZERO)
+                            : namedAt(table);
+            // Without that time, the earlier owner of the name would stand in for this table.
+            lacksTable |=
+                    namedAt.isEmpty()
+                            && known.values().stream()
+                                    .anyMatch(each -> each.table().name().equals(table.name()));
             tables.add(
                     new LoggedTable(
                             table.id(),
                             descriptions.of(table),
                             earlierName,
-                            earlierName.equals(table.name()) ? HybridTime.ZERO : namedAt(table),
+                            namedAt.orElse(newest),
                             false,
                             follow(table, before == null)));
         }
+        if (lacksTable) complete.addHole(last.until(), newest.next());
         HybridTime reached =
                 followers.values().stream()
                         .map(TableFollower::history)
@@ -187,7 +199,7 @@ public final class LogRecorder {
                         last.chainStart(),
                         complete.advance(reached),
                         end.nextTableId,
-                        end.lacksTable,
+                        lacksTable,
                         tables,
                         changes.bytes());
         changes.clear();
@@ -243,11 +255,16 @@ public final class LogRecorder {
                 HybridTime.max(history.reached(), history.since().previous()), newest.next());
     }
 
-    private HybridTime namedAt(TableEntry table) {
+    /// Empty if the table has lost its name since it was listed.
+    private Optional<HybridTime> namedAt(TableEntry table) {
         return client.systemTable()
                 .get(CatalogKeys.table(table.name()))
-                .map(Row::version)
-                .orElse(newest);
+                .filter(row ->
+                        TableEntryCodec.INSTANCE
+                                .read(new WireReader(row.value()))
+                                .id()
+                                .equals(table.id()))
+                .map(Row::version);
     }
 
     private Optional<LoggedTable.History> follow(TableEntry table, boolean isNew) {
