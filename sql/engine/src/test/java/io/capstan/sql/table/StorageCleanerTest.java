@@ -64,6 +64,21 @@ class StorageCleanerTest {
         assertThat(db.rows("select count(*) from t")).containsExactly("10000");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"commit", "rollback"})
+    void rowsThatALoadWritesAfterACleanerHasOvertakenItAreRemovedToo(String end) {
+        db.execute("create table t (a int primary key); create schema s");
+        // After this statement, only the commit looks for a newer catalog.
+        db.execute("begin; drop schema s");
+        db.execute("truncate t; insert into t select generate_series(1, 10000)");
+        store.loseLocks();
+        db.connect().execute("vacuum");
+        db.execute("insert into t select generate_series(10001, 20000)");
+        assertThat(db.outcome(end)).isNotEqualTo("COMMIT");
+        db.execute("vacuum");
+        assertThat(rows().stream().filter(row -> row.key().intAt(0) != 0).count()).isZero();
+    }
+
     @Test
     void anEqualRecordThatARestoreBringsBackIsClaimedAnew() {
         db.execute("create table t (a int primary key); insert into t values (1); drop table t");

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The catalog's rows are written only at the commit; until then the changes are in memory.
 public final class SchemaChange {
+    /// After this wait for a lock, a rollback leaves its garbage records as they are.
+    private static final long RENEWAL_TIMEOUT_MILLIS = 1_000;
 
     private final Database database;
     private final KvTransaction transaction;
@@ -114,6 +116,34 @@ public final class SchemaChange {
                 storageIds.forEach(id ->
                         putGarbage(separate, id, Objects.requireNonNull(newStorage.get(id)))));
         recordedAsGarbage.addAll(storageIds);
+    }
+
+    /// After a rollback. If the transaction had lost its lock, a cleaner may have removed its
+    /// storage with the records while it went on writing. Never fails.
+    void renewGarbageRecords() {
+        if (recordedAsGarbage.isEmpty()) return;
+        try {
+            var _ = database.trySeparately(RENEWAL_TIMEOUT_MILLIS, this::putMissingRecords);
+        } catch (SqlException _) {
+            // The database was dropped or is being restored, which removes the rows too.
+        }
+    }
+
+    private void putMissingRecords(KvTransaction separate) {
+        String main = database.keyspace();
+        List<Bytes> keys = recordedAsGarbage.stream().map(StorageKeys::garbage).toList();
+        if (separate.getAll(main, keys).stream().allMatch(Objects::nonNull)) return;
+        Bytes version = separate.get(main, StorageKeys.CATALOG_VERSION);
+        Bytes nextId = separate.get(main, StorageKeys.NEXT_ID);
+        if (version == null || nextId == null) return;
+        // A commit with an unknown outcome may have published the storage. And a new database of
+        // this name may still give out the same ids.
+        Set<Integer> used =
+                StoredCatalog.storageOf(database.readCatalog(separate, version)).keySet();
+        for (int id : recordedAsGarbage)
+            if (!used.contains(id) && id < nextId.longAt(0))
+                putGarbage(separate, id, Objects.requireNonNull(newStorage.get(id)));
+        separate.expect(main, StorageKeys.CATALOG_VERSION, version);
     }
 
     /// Keeps other transactions from committing writes to the table, and moves the snapshot past

@@ -315,6 +315,10 @@ public final class TransactionCatalog {
                         : new CatalogEdits(base, earlier).applyTo(committed);
     }
 
+    void rolledBack() {
+        if (schemaChange != null) schemaChange.renewGarbageRecords();
+    }
+
     boolean hasCreated(int storageId) {
         return schemaChange != null && schemaChange.hasCreated(storageId);
     }

@@ -145,5 +145,6 @@ final class UncommittedWrites {
         database.temporary().rollback();
         tableLocks.ended(store);
         store.rollback();
+        schema.rolledBack();
     }
 }
