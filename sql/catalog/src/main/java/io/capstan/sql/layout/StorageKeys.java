@@ -55,7 +55,7 @@ public final class StorageKeys {
         return storageId & ~CHUNK_BIT;
     }
 
-    static Bytes retired(String keyspace) {
+    public static Bytes retired(String keyspace) {
         return RETIRED.concat(Bytes.utf8(KeyspaceNames.suffix(keyspace)));
     }
 

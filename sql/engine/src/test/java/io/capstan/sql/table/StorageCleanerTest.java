@@ -114,20 +114,41 @@ class StorageCleanerTest {
         String name = KEYSPACE + ".table_1";
         store.createKeyspace(name, Map.of());
         db.execute("create table t ()");
-        StoredCatalog catalog =
-                new StoredCatalog(
-                        KEYSPACE,
-                        rows().stream().collect(toMap(KvPage.Entry::key, KvPage.Entry::value)));
+        publishRestore(rows(), name);
+        assertThat(cleanAt(99)).isFalse();
+        assertThat(store.pin(name)).isPresent();
+        assertThat(cleanAt(100)).isTrue();
+        assertThat(store.pin(name)).isEmpty();
+    }
+
+    @Test
+    void aLateRollbackDoesNotHandARetiredKeyspaceToTheCleaner() {
+        db.execute("create table first ()");
+        List<KvPage.Entry> saved = rows();
+        db.execute("create table t (a int primary key) with (shards = 2)");
+        String name = store.keyspaces().getLast().name();
+        db.execute("begin; truncate t; insert into t select generate_series(1, 10000)");
+        store.loseLocks();
+        publishRestore(saved, name);
+        db.execute("rollback");
+        assertThat(cleanAt(99)).isFalse();
+        assertThat(store.pin(name)).isPresent();
+    }
+
+    /// The keyspace is retired until the time 100.
+    private void publishRestore(List<KvPage.Entry> saved, String retired) {
         CatalogRestore.Writes writes =
                 (keyspace, key, value) -> {
                     if (value == null) store.delete(keyspace, key, null);
                     else store.put(keyspace, key, value, null);
                 };
-        new CatalogRestore(catalog, writes, 0).publish(catalog, Map.of(name, 100L));
-        assertThat(cleanAt(99)).isFalse();
-        assertThat(store.pin(name)).isPresent();
-        assertThat(cleanAt(100)).isTrue();
-        assertThat(store.pin(name)).isEmpty();
+        new CatalogRestore(catalogIn(rows()), writes, 0)
+                .publish(catalogIn(saved), Map.of(retired, 100L));
+    }
+
+    private static StoredCatalog catalogIn(List<KvPage.Entry> rows) {
+        return new StoredCatalog(
+                KEYSPACE, rows.stream().collect(toMap(KvPage.Entry::key, KvPage.Entry::value)));
     }
 
     private boolean cleanAt(long micros) {

@@ -124,8 +124,8 @@ public final class SchemaChange {
         if (recordedAsGarbage.isEmpty()) return;
         try {
             var _ = database.trySeparately(RENEWAL_TIMEOUT_MILLIS, this::putMissingRecords);
-        } catch (SqlException _) {
-            // The database was dropped or is being restored, which removes the rows too.
+        } catch (KvException | SqlException _) {
+            // The database is unreachable, dropped or being restored.
         }
     }
 
@@ -140,9 +140,13 @@ public final class SchemaChange {
         // this name may still give out the same ids.
         Set<Integer> used =
                 StoredCatalog.storageOf(database.readCatalog(separate, version)).keySet();
-        for (int id : recordedAsGarbage)
-            if (!used.contains(id) && id < nextId.longAt(0))
-                putGarbage(separate, id, Objects.requireNonNull(newStorage.get(id)));
+        for (int id : recordedAsGarbage) {
+            if (used.contains(id) || id >= nextId.longAt(0)) continue;
+            String keyspace = Objects.requireNonNull(newStorage.get(id));
+            // The cleaner would drop at once what a restore has kept for its undo.
+            if (separate.get(main, StorageKeys.retired(keyspace)) == null)
+                putGarbage(separate, id, keyspace);
+        }
         separate.expect(main, StorageKeys.CATALOG_VERSION, version);
     }
 
