@@ -197,10 +197,7 @@ final class ContinuousBackup {
             if (isExcused(entry, moment.manifest())) return;
             List<SavedRow> found = rowsOf(name, moment, witness.time);
             threads.require(
-                    found.equals(rows)
-                            || laterNames(moment.manifest())
-                                    .anyMatch(later ->
-                                            rowsOf(later, moment, witness.time).equals(rows)),
+                    found.equals(rows) || hasUnderLaterName(moment, name, rows),
                     ViolationCollector.LOST_WRITE,
                     () ->
                             "as of "
@@ -220,6 +217,14 @@ final class ContinuousBackup {
                 .table(name)
                 .map(table -> lasting(table.read(moment.files()), time))
                 .orElse(List.of());
+    }
+
+    private static boolean hasUnderLaterName(Moment moment, String name, List<SavedRow> rows) {
+        return name.startsWith("sql.")
+                && !rows.isEmpty()
+                && laterNames(moment.manifest())
+                        .anyMatch(later ->
+                                rowsOf(later, moment, moment.manifest().time()).equals(rows));
     }
 
     /// A database that was created and renamed within one segment has only its later name.
