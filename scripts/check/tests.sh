@@ -5,7 +5,7 @@
 
 # Tests in these packages use sockets and real clocks; all other modules' tests only compute. The three lists
 # run at the same time, because their tests mostly wait.
-process_packages='client verify bench cli acceptance.node acceptance.start acceptance.verify'
+process_packages='client verify bench cli acceptance.node acceptance.process acceptance.start acceptance.verify'
 server_packages='backup saga server acceptance.backup'
 cluster_packages=acceptance # what no other list has of it
 pure_acceptance=acceptance.architecture

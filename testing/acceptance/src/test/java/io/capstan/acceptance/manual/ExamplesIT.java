@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.OtherPrograms;
 import io.capstan.acceptance.RepositoryRoot;
-import io.capstan.acceptance.start.NodeProcess;
+import io.capstan.acceptance.process.ProcessCluster;
 import io.capstan.cli.Capstan;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
@@ -14,6 +14,7 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.local.LocalCluster;
 import io.capstan.server.local.LocalRegions;
+import io.capstan.verify.live.NodeProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -281,9 +282,10 @@ class ExamplesIT {
                         "127.0.0.1:0"));
         words.replaceAll(word -> word.startsWith("127.0.0.1:") ? freeAddress() : word);
         Path home = Files.createTempDirectory(folder, "alone");
-        try (NodeProcess node = NodeProcess.in(home, words)) {
-            assertThat(node.firstLine())
-                    .as(node.errors())
+        try (NodeProcess node = new NodeProcess("alone", home)) {
+            node.launch(ProcessCluster.command(words).directory(home.toFile()));
+            assertThat(node.readyLine())
+                    .as(node.log())
                     .contains(words.get(1).substring(2) + "=" + words.get(2));
             assertThat(home.resolve("capstan-data/local")).isDirectory();
             withAddress.accept(words.get(2));

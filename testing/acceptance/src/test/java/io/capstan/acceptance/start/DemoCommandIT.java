@@ -2,8 +2,11 @@ package io.capstan.acceptance.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.acceptance.process.ProcessCluster;
+import io.capstan.acceptance.process.ProcessTest;
 import io.capstan.client.net.Address;
 import io.capstan.server.local.LocalPorts;
+import io.capstan.verify.live.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,27 +14,25 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Stops `capstan demo` with a signal, and restarts it with its sample database.
-@Tag("slow")
+@ProcessTest
 class DemoCommandIT {
-    @TempDir Path folder;
 
     @Test
-    void aDemoStopsCleanlyAndRestartsFromItsKeptFolder() throws IOException, SQLException {
-        Path data = folder.resolve("data");
+    void aDemoStopsCleanlyAndRestartsFromItsKeptFolder(ProcessCluster cluster)
+            throws IOException, SQLException {
+        Path data = cluster.folder().resolve("data");
         for (int start = 1; start <= 2; start++) {
             try (NodeProcess demo =
-                    NodeProcess.demo(folder, "--sample", "--keep", data.toString())) {
-                assertThat(demo.firstLine()).as(demo.errors()).startsWith("ready: 127.0.0.1:");
+                    cluster.spawn("demo", "--port", "0", "--sample", "--keep", data.toString())) {
+                assertThat(demo.readyLine()).as(demo.log()).startsWith("ready: 127.0.0.1:");
                 // The second start neither fills the sample again, nor brings back what was
                 // deleted.
-                assertThat(deleteOpenLoans(demo.firstLine())).isEqualTo(start == 1 ? 4 : 0);
+                assertThat(deleteOpenLoans(demo.readyLine())).isEqualTo(start == 1 ? 4 : 0);
                 demo.terminate();
-                assertThat(demo.exitCode()).as(demo.errors()).isZero();
+                assertThat(demo.exitCode()).as(demo.log()).isZero();
             }
         }
         assertThat(Files.isDirectory(data)).isTrue();

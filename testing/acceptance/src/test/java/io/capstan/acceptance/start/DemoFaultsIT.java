@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.acceptance.Retries;
+import io.capstan.acceptance.process.ProcessCluster;
 import io.capstan.cli.Capstan;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Address;
@@ -38,7 +39,10 @@ class DemoFaultsIT {
             new CapstanExtension(
                     TestCluster.builder()
                             .regions(3)
-                            .command(NodeProcess.launcher().toArray(String[]::new)));
+                            .command(
+                                    ProcessCluster.command(List.of())
+                                            .command()
+                                            .toArray(String[]::new)));
 
     @BeforeEach
     void noFaultIsLeftOfAnEarlierTest() {

@@ -118,19 +118,11 @@ final class FaultInjector {
 
     private void killAll(List<Integer> nodes) throws InterruptedException {
         List<Thread> killers = new ArrayList<>();
-        for (int n : nodes) killers.add(Thread.ofVirtual().start(() -> kill(n)));
+        for (int n : nodes) killers.add(Thread.ofVirtual().start(cluster.node(n)::kill));
         for (Thread killer : killers) killer.join();
     }
 
-    private void kill(int node) {
-        try {
-            cluster.node(node).kill();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void terminateAll(List<Integer> nodes) throws InterruptedException {
+    private void terminateAll(List<Integer> nodes) {
         for (int n : nodes) cluster.node(n).terminate();
     }
 

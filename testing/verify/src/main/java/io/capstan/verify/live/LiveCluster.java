@@ -93,7 +93,7 @@ public final class LiveCluster implements AutoCloseable {
 
     /// Starts one node, without waiting.
     void start(int number, NodeClocks clocks) {
-        node(number).start(launch.with(clocks, options(number)));
+        node(number).launch(new ProcessBuilder(launch.with(clocks, options(number))));
     }
 
     private List<String> options(int number) {
@@ -164,11 +164,7 @@ public final class LiveCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            for (NodeProcess node : nodes) node.kill();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        nodes.forEach(NodeProcess::close);
         proxies.close();
     }
 }

@@ -2,11 +2,14 @@ package io.capstan.verify.live;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -15,123 +18,163 @@ import org.jspecify.annotations.Nullable;
 /// the same folder.
 ///
 /// It signals only processes that it started. The output goes to `NAME.log` in the run's folder.
-final class NodeProcess {
+public class NodeProcess implements AutoCloseable {
     private static final String READY = "ready";
 
-    /// A node that is not blocked is ready much sooner.
-    private static final long READY_SECONDS = 60;
+    /// A node that is not blocked is ready, or has exited, much sooner.
+    private static final long PATIENCE_SECONDS = 90;
 
     /// A node normally shuts down sooner; after this time it is killed.
-    private static final long DRAIN_SECONDS = 15;
+    private static final long DRAIN_SECONDS = 30;
+
+    private static final int SHOWN_LINES = 12;
 
     private final String name;
     private final Path log;
-    private @Nullable Process process;
-    private CompletableFuture<Void> ready = new CompletableFuture<>();
-    private boolean stopped;
+    private volatile @Nullable Process process;
+    private volatile CompletableFuture<String> readyLine = new CompletableFuture<>();
+    private volatile long logStart;
+    private volatile boolean stopped;
 
-    NodeProcess(String name, Path folder) {
+    public NodeProcess(String name, Path folder) {
         this.name = name;
         this.log = folder.resolve(name + ".log");
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
     /// Starts it; does not wait.
-    synchronized void start(List<String> command) {
+    public synchronized void launch(ProcessBuilder builder) {
+        if (isAlive()) throw new LiveRunException(name + " is running already");
         try {
-            ProcessBuilder builder =
-                    new ProcessBuilder(command)
-                            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+            builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
             // The user's shell may be set up for a secure cluster, and this one is not.
             builder.environment().remove("CAPSTAN_CERTS");
             // Nodes refuse settings that they do not know.
             builder.environment().remove(FreePorts.FIRST_VARIABLE);
             builder.environment().remove(FreePorts.COUNT_VARIABLE);
+            logStart = log.toFile().length();
             Process started = builder.start();
             started.getOutputStream().close();
             process = started;
             stopped = false;
-            CompletableFuture<Void> promise = new CompletableFuture<>();
-            ready = promise;
-            Thread.ofVirtual().start(() -> listen(started, promise));
+            CompletableFuture<String> promise = new CompletableFuture<>();
+            readyLine = promise;
+            Thread.ofPlatform().daemon().start(() -> listen(started, promise));
         } catch (IOException e) {
             throw new LiveRunException(name + " cannot be started: " + e.getMessage(), e);
         }
     }
 
-    private void listen(Process started, CompletableFuture<Void> promise) {
+    private static void listen(Process started, CompletableFuture<String> promise) {
         try (BufferedReader lines = started.inputReader()) {
             for (String line = lines.readLine(); line != null; line = lines.readLine())
-                if (line.startsWith(READY)) promise.complete(null);
+                if (line.startsWith(READY)) promise.complete(line);
         } catch (IOException e) {
-            // The process has exited; the future fails below.
+            // The process has exited.
         }
-        promise.completeExceptionally(new LiveRunException(name + " exited before it was ready"));
+        promise.complete("");
     }
 
-    /// Waits for the line with which the node reports that it is ready.
-    void awaitReady() throws InterruptedException {
-        CompletableFuture<Void> promise;
-        synchronized (this) {
-            promise = ready;
-        }
+    /// Waits for the line with which the node reports that it is ready; empty if it exits first.
+    public String readyLine() {
+        return await(readyLine, "did not become ready");
+    }
+
+    public void awaitReady() {
+        if (readyLine().isEmpty()) throw new LiveRunException(withLog("did not become ready"));
+    }
+
+    /// Waits for the exit.
+    public int exitCode() {
+        return await(started().onExit(), "did not exit").exitValue();
+    }
+
+    private <T> T await(Future<T> event, String otherwise) {
         try {
-            promise.get(READY_SECONDS, TimeUnit.SECONDS);
+            return event.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new LiveRunException("interrupted while waiting for " + name, e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new LiveRunException(
-                    name + " did not become ready; the end of its log:\n" + tail(), e);
+            throw new LiveRunException(withLog(otherwise), e);
         }
     }
 
-    private String tail() {
-        try {
-            List<String> lines = Files.readAllLines(log);
-            return String.join("\n", lines.subList(Math.max(0, lines.size() - 12), lines.size()));
+    /// The node's name, `event`, and the last lines of the log.
+    public String withLog(String event) {
+        List<String> lines = log().lines().toList();
+        List<String> last = lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size());
+        return name + " " + event + "; the end of its log:\n" + String.join("\n", last);
+    }
+
+    /// What the node has written to standard error since its last start.
+    public String log() {
+        try (InputStream in = Files.newInputStream(log)) {
+            in.skipNBytes(logStart);
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             return "(no log: " + e.getMessage() + ")";
         }
     }
 
-    synchronized boolean isAlive() {
-        return process != null && process.isAlive();
+    private Process started() {
+        Process last = process;
+        if (last == null) throw new LiveRunException(name + " was never started");
+        return last;
+    }
+
+    public boolean isAlive() {
+        return process != null && started().isAlive();
     }
 
     /// Sends SIGKILL and waits for the exit. Returns false if the process was not running.
-    synchronized boolean kill() throws InterruptedException {
-        if (process == null || !process.isAlive()) return false;
-        process.destroyForcibly();
-        process.waitFor(10, TimeUnit.SECONDS);
+    public synchronized boolean kill() {
+        if (!isAlive()) return false;
+        started().destroyForcibly();
+        exitsInTime();
         return true;
     }
 
     /// Sends SIGTERM and waits for the exit. Returns false if the process had to be killed.
-    synchronized boolean terminate() throws InterruptedException {
-        if (process == null || !process.isAlive()) return true;
+    public synchronized boolean terminate() {
+        if (!isAlive()) return true;
         if (stopped) resume();
-        process.destroy();
-        if (process.waitFor(DRAIN_SECONDS, TimeUnit.SECONDS)) return true;
-        kill();
-        return false;
+        started().destroy();
+        return exitsInTime() || !kill();
+    }
+
+    private boolean exitsInTime() {
+        try {
+            return started().waitFor(DRAIN_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     /// SIGSTOP.
-    synchronized void pause() {
-        if (process == null || !process.isAlive()) return;
-        ProcessSignal.STOP.sendTo(process);
+    public synchronized void pause() {
+        if (!isAlive()) return;
+        ProcessSignal.STOP.sendTo(started());
         stopped = true;
     }
 
     /// SIGCONT.
-    synchronized void resume() {
-        if (process == null || !process.isAlive()) return;
-        ProcessSignal.CONT.sendTo(process);
+    public synchronized void resume() {
+        if (!isAlive()) return;
+        ProcessSignal.CONT.sendTo(started());
         stopped = false;
     }
 
-    synchronized boolean isStopped() {
+    boolean isStopped() {
         return stopped;
+    }
+
+    @Override
+    public void close() {
+        kill();
     }
 }

@@ -19,6 +19,10 @@ final class SharedTurns implements Loops {
     /// Waking a thread takes about as long as this much work.
     private static final int MIN_SIZE_PER_LOOP = 8;
 
+    /// For tests: other loops help with every phase of several tasks, so that a light load meets
+    /// the races of a heavy one.
+    private final boolean lendsSmallPhases = Boolean.getBoolean("capstan.test.lendSmallPhases");
+
     /// The host waits this long for the last tasks before it sleeps.
     private static final long SPIN_NANOS = SlowCores.ARE_ON ? 0 : 20_000;
 
@@ -60,7 +64,8 @@ final class SharedTurns implements Loops {
     }
 
     /// No help makes a phase shorter than its largest task.
-    private static int wantedLoops(List<? extends Task> tasks) {
+    private int wantedLoops(List<? extends Task> tasks) {
+        if (lendsSmallPhases) return tasks.size() - 1;
         int sum = 0;
         int largest = 0;
         for (Task task : tasks) {
