@@ -48,6 +48,10 @@ final class NodeConnection implements ContactConnection {
     /// For this long a failed login is not tried again, and frames get the same refusal.
     private static final Duration REFUSAL_LIFE = Duration.ofSeconds(2);
 
+    /// A connection is closed if nothing arrives for so long after a frame was sent: a firewall may
+    /// have forgotten it. Longer than a node holds a client back; the session repeats its requests.
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(12);
+
     private static final int LENGTH_BYTES = 4;
 
     /// Receives incoming frames, and is told when the connection ends.
@@ -102,6 +106,7 @@ final class NodeConnection implements ContactConnection {
                                     protected void initChannel(Channel made) {
                                         made.pipeline()
                                                 .addLast(
+                                                        new SilenceLimit(MAX_SILENCE),
                                                         frameDecoder(),
                                                         new Receiver(
                                                                 expected,
