@@ -40,6 +40,14 @@ groups:
           summary: "{{ $labels.member }} is considered dead by {{ $value }} of the other nodes."
           description: "`capstan status` shows whether the node is down or a link is cut. Start the node, or repair the link."
 
+      - alert: CapstanLinkBroken
+        expr: capstan_link_broken == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The link from {{ $labels.instance }} to {{ $labels.member }} is broken.
+          description: "`capstan status` shows how, and which node relays its messages. Stop no node until the link is repaired."
+
       - alert: CapstanNodeRestartsOften
         expr: changes(process_start_time_seconds{job=~"capstan.*"}[30m]) >= 3
         labels: {severity: warning}

@@ -26,6 +26,16 @@ record PeerNetwork(NettyNetwork sockets, NodeSettings settings) implements Netwo
         sockets.setReading(client, reads);
     }
 
+    @Override
+    public void reconnect(NodeId to, Priority priority) {
+        sockets.reconnect(to, priority);
+    }
+
+    @Override
+    public long partialFrameBytes(NodeId from, Priority priority) {
+        return sockets.partialFrameBytes(from, priority);
+    }
+
     void setAddress(NodeId node, String address) {
         dial(address).ifPresent(at -> sockets.setAddress(node, at));
     }

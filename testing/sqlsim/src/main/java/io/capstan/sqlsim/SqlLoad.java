@@ -103,6 +103,7 @@ final class SqlLoad implements ClientLoad {
     private final boolean needsNewestVersion;
     private final boolean checksFreshness;
     private final boolean checksLevels;
+    private final boolean checksService;
     private final boolean hasAvailableTables;
     private final int planned;
     private int tables;
@@ -127,6 +128,7 @@ final class SqlLoad implements ClientLoad {
 
         changesPolicies = random.chance(RUNS_WITH_POLICIES) && !checksFreshness;
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
+        checksService = chosen == SqlPlan.Programs.SERVICE;
         checksLevels = chosen == SqlPlan.Programs.LEVELS;
         hasAvailableTables = chosen == SqlPlan.Programs.AVAILABLE || checksLevels;
         needsNewestVersion =
@@ -157,6 +159,7 @@ final class SqlLoad implements ClientLoad {
                                 List.of(
                                         new TravellingUsers(this::followAtOnce),
                                         new LoneRegion(world, run, this::followAtOnce));
+                        case SERVICE -> List.of(new ListAppend());
                         case OBJECTS -> ObjectPrograms.all();
                     });
         }
@@ -437,10 +440,25 @@ final class SqlLoad implements ClientLoad {
         return isOver() && busySessions == 0 && !isRestoring && !isWritingNote && !isSplitting;
     }
 
-    /// Finishes what is half done and audits everything. Before that each program commits once
-    /// more, which shows that nothing stays locked, and the cleaner must reach its end.
     @Override
     public void readAllKeys(Runnable done) {
+        if (!checksService) {
+            auditEverything(done);
+            return;
+        }
+        var fault = new LastingFault(simulation, run, nodes, programs.getFirst());
+        repeatUntilTrue(
+                process ->
+                        commits(
+                                process,
+                                DATABASE,
+                                attempt -> attempt.execute(LastingFault.SPLIT_ACCOUNTS)),
+                () -> fault.start(() -> auditEverything(done)));
+    }
+
+    /// Finishes what is half done and audits everything. Before that each program commits once
+    /// more, which shows that nothing stays locked, and the cleaner must reach its end.
+    private void auditEverything(Runnable done) {
         repeatUntilTrue(
                 process -> {
                     restores.restoreIfNeeded(process);

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /// The first nodes of the cluster serve SQL. This class starts and ends their [SqlProcess]es as the
 /// nodes start and crash, runs their background jobs, and pools their connections.
 final class SqlNodes {
-    private static final int SERVING_NODES = 3;
+    static final int SERVING_NODES = 3;
     private static final long WATCH_INTERVAL_NANOS = 20_000_000;
     private static final int MAX_MILLIS_BETWEEN_CLEANUPS = 2_000;
 
@@ -106,6 +106,10 @@ final class SqlNodes {
     boolean stopCleaners() {
         cleans = false;
         return runningCleaners == 0;
+    }
+
+    Optional<SqlProcess> processAt(int place) {
+        return Optional.ofNullable(processes.get(place)).filter(SqlProcess::isAlive);
     }
 
     /// Empty while all are down.

@@ -62,7 +62,8 @@ public record SqlPlan(
         Programs programs)
         implements ExternalWorkload {
     /// The usual programs, the [SessionPrograms], [KeptLocks], [Votes], [ConvertedTables],
-    /// [FreshCounters], [ClearedBins], [LargeDocuments], [Members] or the [ObjectPrograms].
+    /// [FreshCounters], [ClearedBins], [LargeDocuments], [Members], the [ObjectPrograms], or lists
+    /// and then a [LastingFault].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
@@ -74,6 +75,7 @@ public record SqlPlan(
         DROPS("sql-drops"),
         VALUES("sql-values"),
         LOOKUPS("sql-lookups"),
+        SERVICE("sql-service"),
         OBJECTS("sql-objects");
 
         private final String workload;
@@ -120,7 +122,9 @@ public record SqlPlan(
                         level.isEmpty()
                                 ? Optional.empty()
                                 : Optional.of(TransactionPlan.parseIsolation(level)),
-                        overrides.reshard() || overrides.operator().isPresent(),
+                        overrides.reshard()
+                                || Programs.of(workload) == Programs.SERVICE
+                                || overrides.operator().isPresent(),
                         overrides.hasDirectories(),
                         workload.equals(THREE_PHASE_NAME),
                         workload.equals(STAGED_NAME),
@@ -170,6 +174,7 @@ public record SqlPlan(
                                                             LoneRegion.Mark.values())
                                                     .flatMap(Stream::of)
                                                     .toArray(CoverageMark[]::new);
+                                    case SERVICE -> LastingFault.Shape.values();
                                     case OBJECTS -> ObjectPrograms.Mark.values();
                                 }));
         if (reshards) marks.addAll(List.of(Splits.Mark.values()));

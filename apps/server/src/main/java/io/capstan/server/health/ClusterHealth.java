@@ -151,8 +151,9 @@ public final class ClusterHealth {
         return rest;
     }
 
-    /// Whether a node says that it hears another and accepts its messages. A node without a report
-    /// says nothing against others.
+    /// Whether a node says that it hears another, accepts its messages and reaches it without a
+    /// relay, which may be the next node to fail. A node without a report says nothing against
+    /// others.
     private boolean hears(NodeId listener, NodeId speaker) {
         NodeReport report = reports.get(listener.toString());
         return report == null ? trustsPeers : hears(report, speaker);
@@ -163,7 +164,8 @@ public final class ClusterHealth {
                 .anyMatch(peer ->
                         peer.id().equals(speaker.toString())
                                 && peer.liveness().equals(ALIVE)
-                                && peer.refused().isEmpty());
+                                && peer.refused().isEmpty()
+                                && peer.linkFault().isEmpty());
     }
 
     private String disconnected(NodeId node, SortedSet<NodeId> working) {

@@ -16,6 +16,7 @@ public record ClusterProblems(List<String> problems) {
                     .filter(ClusterHealth::isDiskFull)
                     .map(ClusterProblems::disk)
                     .ifPresent(problems::add);
+            node.report().map(ClusterProblems::brokenLinks).ifPresent(problems::addAll);
             node.lostReplicas().forEach(lost -> problems.add(lost(node, lost)));
             for (NodeReport.ReplicaReport replica : node.replicaReports())
                 if (!replica.failure().isEmpty() && !isLost(node, replica))
@@ -32,6 +33,19 @@ public record ClusterProblems(List<String> problems) {
                                 + " serves no requests: the replicas that answer are still catching up");
         }
         return new ClusterProblems(problems);
+    }
+
+    private static List<String> brokenLinks(NodeReport node) {
+        return node.peers().stream()
+                .filter(peer -> !peer.linkFault().isEmpty())
+                .map(peer ->
+                        "the link from "
+                                + node.name()
+                                + " to "
+                                + peer.name()
+                                + " "
+                                + peer.linkFault())
+                .toList();
     }
 
     private static String silent(ClusterReport.Node node) {

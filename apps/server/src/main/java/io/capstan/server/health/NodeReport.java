@@ -60,7 +60,8 @@ public record NodeReport(
 
     /// `why`: the reason for a suspicion, empty if there is none. `forMillis`: how long the peer
     /// has been in this state. `accusers`: the names of the nodes that have probed it without an
-    /// answer. `refused`: why its frames are refused, empty if they are accepted.
+    /// answer. `refused`: why its frames are refused, empty if they are accepted. `linkFault`: what
+    /// is wrong with the link to it, empty if nothing is.
     public record PeerReport(
             String id,
             String name,
@@ -70,7 +71,8 @@ public record NodeReport(
             long forMillis,
             String why,
             List<String> accusers,
-            String refused) {}
+            String refused,
+            String linkFault) {}
 
     /// The cluster version that the node uses, the one to which the cluster is being raised, and
     /// the newest that the node's program supports. A program that states none knows version 1.
@@ -162,6 +164,7 @@ public record NodeReport(
                 number(fields, "for_ms"),
                 text(fields, "why"),
                 texts(fields, "accusers"),
-                text(fields, "refused"));
+                text(fields, "refused"),
+                text(fields, "link_fault"));
     }
 }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Decides whether a node serves requests: it has loaded the catalog, its data path runs, and every
-/// replica on it runs and knows its shard's leader or, in a leaderless shard, has caught up. It
+/// replica on it runs and reaches its shard's leader or, in a leaderless shard, has caught up. It
 /// says nothing about the rest of the cluster; that is [StopSafety].
 public final class Readiness {
     private Readiness() {}
@@ -24,6 +24,20 @@ public final class Readiness {
             else if (replica.isLeaderless() && replica.status().role().isCatchingUp())
                 missing.add(replica.address() + " is still catching up");
         }
+        for (NodeStatus.PeerStatus peer : status.peers())
+            peer.linkFault()
+                    .filter(fault -> fault.blocksRequests() && followsLeaderOn(peer, status))
+                    .ifPresent(fault ->
+                            missing.add(
+                                    "the link to the leader "
+                                            + peer.name()
+                                            + " "
+                                            + fault.describe()));
         return missing;
+    }
+
+    private static boolean followsLeaderOn(NodeStatus.PeerStatus peer, NodeStatus status) {
+        return status.replicas().stream()
+                .anyMatch(replica -> replica.status().leader().equals(peer.id()));
     }
 }

@@ -116,6 +116,7 @@ public final class StatusJson {
         out.put("admin", peer.admin());
         out.put("liveness", peer.liveness().name().toLowerCase(Locale.ROOT));
         out.put("refused", peer.refusedFrames());
+        peer.linkFault().ifPresent(fault -> out.put("link_fault", fault.describe()));
         peer.suspicion().ifPresent(suspicion -> suspicion(suspicion, out));
         return out;
     }

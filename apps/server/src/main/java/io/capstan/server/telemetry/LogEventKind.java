@@ -32,6 +32,11 @@ enum LogEventKind {
     DISK_FULL(
             "disk.full", Level.WARNING, "the node's disk is full, and it begins to refuse writes"),
     DISK_FREED("disk.freed", Level.INFO, "the node's disk has room, and it accepts writes again"),
+    LINK_FAILED(
+            "link.failed",
+            Level.WARNING,
+            "the link to another node is broken, although that node runs"),
+    LINK_RECOVERED("link.recovered", Level.INFO, "the link to another node works again"),
     FRAME_REFUSED("frame.refused", Level.WARNING, "an invalid frame was refused"),
     CONNECTION_REFUSED(
             "connection.refused", Level.WARNING, "an accepted connection was refused or closed"),

@@ -364,6 +364,12 @@ enum Metric {
             "capstan_member_state",
             "state of another node as seen by this one: 0 alive, 1 suspected, 2 dead",
             "member"),
+    LINK_BROKEN(
+            Kind.GAUGE,
+            "capstan.link.broken",
+            "capstan_link_broken",
+            "1 if the link to another node is broken, although that node runs",
+            "member"),
     SUSPICIONS(
             Kind.COUNTER,
             "capstan.member.suspicions",

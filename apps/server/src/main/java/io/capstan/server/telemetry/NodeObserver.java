@@ -89,6 +89,16 @@ final class NodeObserver implements HostObserver {
     }
 
     @Override
+    public void linkFailed(String peer, String how) {
+        log.log(LogEvent.of(LogEventKind.LINK_FAILED, "the link to " + peer + " " + how));
+    }
+
+    @Override
+    public void linkRecovered(String peer) {
+        log.log(LogEvent.of(LogEventKind.LINK_RECOVERED, "the link to " + peer + " works again"));
+    }
+
+    @Override
     public void diskFullChanged(boolean isFull) {
         if (isFull) {
             fullSinceNanos = clock.monotonicNanos();

@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,7 @@ final class ShardMetrics {
                 List.of(
                         Metric.FOLLOWER_LAG,
                         Metric.MEMBER_STATE,
+                        Metric.LINK_BROKEN,
                         Metric.NODE_INFO,
                         Metric.TABLE_INFO)) gauges.put(metric, gauge(metric, registry));
     }
@@ -65,6 +67,7 @@ final class ShardMetrics {
         replicas(Metric.APPLIED, told, of -> of.status().applied());
         publish(Metric.FOLLOWER_LAG, lags(status, told));
         publish(Metric.MEMBER_STATE, members(status));
+        publish(Metric.LINK_BROKEN, links(status));
         publish(Metric.NODE_INFO, List.of(info(status)));
         publish(
                 Metric.TABLE_INFO,
@@ -111,6 +114,18 @@ final class ShardMetrics {
                 .limit(MAX_MEMBERS)
                 .<Row<?>>map(
                         peer -> Row.of(Tags.of("member", peer.name()), number(peer.liveness())))
+                .toList();
+    }
+
+    /// Broken links come first, so that the limit hides none of them.
+    private static List<Row<?>> links(NodeStatus status) {
+        return status.peers().stream()
+                .sorted(Comparator.comparing(peer -> peer.linkFault().isEmpty()))
+                .limit(MAX_MEMBERS)
+                .<Row<?>>map(peer ->
+                        Row.of(
+                                Tags.of("member", peer.name()),
+                                peer.linkFault().isPresent() ? 1 : 0))
                 .toList();
     }
 

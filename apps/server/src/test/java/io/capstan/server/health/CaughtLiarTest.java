@@ -50,7 +50,14 @@ class CaughtLiarTest {
                         List.of(),
                         List.of(
                                 new NodeStatus.PeerStatus(
-                                        liar, "n1", "", "", Liveness.ALIVE, Optional.empty(), "")),
+                                        liar,
+                                        "n1",
+                                        "",
+                                        "",
+                                        Liveness.ALIVE,
+                                        Optional.empty(),
+                                        "",
+                                        Optional.empty())),
                         VersionStatus.FIRST,
                         List.of(new Accusation(new ShardId(2), liar, Lie.FALSE_ANSWER)),
                         OverloadStatus.IDLE);

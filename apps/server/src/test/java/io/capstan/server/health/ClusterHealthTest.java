@@ -44,7 +44,7 @@ class ClusterHealthTest {
     }
 
     private static PeerReport peer(String name, String liveness, String refused) {
-        return new PeerReport(name, name, "", "", liveness, 0, "", List.of(), refused);
+        return new PeerReport(name, name, "", "", liveness, 0, "", List.of(), refused, "");
     }
 
     private static ReplicaReport replica(ReplicaRole role, Map<String, Long> lags) {

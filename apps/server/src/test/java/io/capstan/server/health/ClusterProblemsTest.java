@@ -37,7 +37,8 @@ class ClusterProblemsTest {
     private static final Address ADMIN = new Address("127.0.0.1", 1);
     private static final List<PeerReport> PEERS =
             Stream.of("n1", "n2", "n3", "n4")
-                    .map(name -> new PeerReport(name, name, "", "", "alive", 0, "", List.of(), ""))
+                    .map(name ->
+                            new PeerReport(name, name, "", "", "alive", 0, "", List.of(), "", ""))
                     .toList();
 
     private static ReplicaReport replica(ReplicaRole role, String failure) {
@@ -150,7 +151,8 @@ class ClusterProblemsTest {
         List<PeerReport> unheard =
                 Stream.of("n1", "n2")
                         .map(name ->
-                                new PeerReport(name, name, "", "", "dead", 0, "", List.of(), ""))
+                                new PeerReport(
+                                        name, name, "", "", "dead", 0, "", List.of(), "", ""))
                         .toList();
         var says =
                 new NodeReport(

@@ -23,6 +23,7 @@ import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.PeerStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
 import io.capstan.node.host.VersionStatus;
+import io.capstan.node.link.LinkFault;
 import io.capstan.node.overload.OverloadStatus;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,11 @@ class ReadinessTest {
     }
 
     private static NodeStatus status(ReplicaStatus replica, Liveness second, Liveness third) {
+        return status(replica, second, third, Optional.empty());
+    }
+
+    private static NodeStatus status(
+            ReplicaStatus replica, Liveness second, Liveness third, Optional<LinkFault> toSecond) {
         return new NodeStatus(
                 node(1),
                 "n1",
@@ -80,9 +86,23 @@ class ReadinessTest {
                 List.of(),
                 List.of(
                         new PeerStatus(
-                                node(2), "n2", "127.0.0.1:7401", "", second, Optional.empty(), ""),
+                                node(2),
+                                "n2",
+                                "127.0.0.1:7401",
+                                "",
+                                second,
+                                Optional.empty(),
+                                "",
+                                toSecond),
                         new PeerStatus(
-                                node(3), "n3", "127.0.0.1:7402", "", third, Optional.empty(), "")),
+                                node(3),
+                                "n3",
+                                "127.0.0.1:7402",
+                                "",
+                                third,
+                                Optional.empty(),
+                                "",
+                                Optional.empty())),
                 VersionStatus.FIRST,
                 List.of(),
                 OverloadStatus.IDLE);
@@ -90,6 +110,27 @@ class ReadinessTest {
 
     private static NodeStatus healthy(ReplicaStatus replica) {
         return status(replica, Liveness.ALIVE, Liveness.ALIVE);
+    }
+
+    private static NodeStatus withLinkToLeader(LinkFault fault) {
+        return status(replica(3, node(2), ""), Liveness.ALIVE, Liveness.ALIVE, Optional.of(fault));
+    }
+
+    @Test
+    void aNodeWhoseRequestsDoNotReachTheLeaderIsNotReady() {
+        assertThat(
+                        Readiness.missing(
+                                withLinkToLeader(new LinkFault(LinkFault.Kind.STALLED, "", true))))
+                .singleElement()
+                .asString()
+                .contains("the link to the leader n2");
+    }
+
+    @Test
+    void aRelayKeepsANodeReadyButDoesNotMakeAStopSafe() {
+        NodeStatus relayed = withLinkToLeader(new LinkFault(LinkFault.Kind.CUT, "n3", false));
+        assertThat(Readiness.missing(relayed)).isEmpty();
+        assertThat(StopSafety.shardsLosingMajority(relayed, List.of())).isNotEmpty();
     }
 
     @Test

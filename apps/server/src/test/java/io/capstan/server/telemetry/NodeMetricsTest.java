@@ -126,7 +126,8 @@ class NodeMetricsTest {
                             "",
                             Liveness.SUSPECTED,
                             Optional.empty(),
-                            ""));
+                            "",
+                            Optional.empty()));
         return new NodeStatus(
                 SELF,
                 "n1",

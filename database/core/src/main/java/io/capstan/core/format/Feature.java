@@ -208,7 +208,10 @@ public enum Feature {
 
     /// The shard programs of Redis's gateway, and programs on memory tables. An older node could
     /// not apply their entries.
-    REDIS(14);
+    REDIS(14),
+
+    /// Reports on the progress of connections, and relayed frames. An older node would refuse them.
+    LINK_REPORTS(15);
 
     private final int since;
 

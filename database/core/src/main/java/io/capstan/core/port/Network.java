@@ -29,4 +29,13 @@ public interface Network {
 
     /// Stops or resumes reading from a client's connection. Frames may arrive all the same.
     default void setReading(NodeId client, boolean reads) {}
+
+    /// Gives up the connection of this class to a node, and the frames that wait for it. The next
+    /// frame opens a new one.
+    default void reconnect(NodeId to, Priority priority) {}
+
+    /// How many bytes have arrived of a frame that the node is still sending in this class.
+    default long partialFrameBytes(NodeId from, Priority priority) {
+        return 0;
+    }
 }

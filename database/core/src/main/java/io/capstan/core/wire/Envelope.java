@@ -103,9 +103,22 @@ public record Envelope(
     /// A client asks for a table's `Roster`, or a node answers that.
     public static final int ROSTER = 23;
 
+    /// What has arrived on the receiver's connections to the sender, and routes to other nodes.
+    public static final int LINK_REPORT = 24;
+
+    /// Bytes without a meaning, which test a connection between nodes.
+    public static final int LINK_PROBE = 25;
+
+    /// A frame that takes a way around a broken link.
+    public static final int RELAYED = 26;
+
     /// Whether it completes the [#OUTCOME] before it, and so must be in the same frame.
     public boolean completesOutcome() {
         return kind == ROW_EXPIRIES || kind == CAUSAL_PAST;
+    }
+
+    public boolean concernsLink() {
+        return kind == LINK_REPORT || kind == LINK_PROBE || kind == RELAYED;
     }
 
     /// A message that concerns no shard and no request.

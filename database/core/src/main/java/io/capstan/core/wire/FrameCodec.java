@@ -108,6 +108,11 @@ public final class FrameCodec {
         return new Frame(header, envelopes);
     }
 
+    /// The class that the frame names, without decoding the rest.
+    public static Network.Priority priority(Bytes frame) {
+        return priority(frame.at(PRIORITY_AT));
+    }
+
     /// Whether the bytes claim to be a liveness frame. This is not verified; it helps to choose
     /// which frames to drop when a queue is full.
     public static boolean isLiveness(Bytes frame) {

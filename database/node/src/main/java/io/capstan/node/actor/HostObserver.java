@@ -61,6 +61,11 @@ public interface HostObserver {
     /// The node begins to refuse writes because its disk is full, or accepts them again.
     default void diskFullChanged(boolean isFull) {}
 
+    /// The link to the node of this name is broken, or broken in another way than before.
+    default void linkFailed(String peer, String how) {}
+
+    default void linkRecovered(String peer) {}
+
     /// A replica has switched to an installed snapshot that covers the log up to `index`.
     default void snapshotInstalled(ActorAddress replica, long index) {}
 

@@ -8,20 +8,31 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
+import io.capstan.node.message.OutgoingFrames;
 import java.util.List;
 
 /// Sends handshake messages, each in a frame of its own.
 ///
 /// A process asks like a client, under an endpoint of its own. So the answer reaches this process,
-/// even if the peer accepts another one for the node, or knows another address.
-record HandshakeSender(Network network, ClusterId cluster) {
+/// even if the peer accepts another one for the node, or knows another address. Behind a broken
+/// link it also asks as its node, because a relay knows only nodes.
+record HandshakeSender(Network network, OutgoingFrames outgoing, ClusterId cluster) {
     void ask(String address, HandshakeMessage.Question question) {
         network.sendToAddress(
                 address, frame(NodeId.client(question.sender().processId()), question));
     }
 
-    void answer(NodeId endpoint, HandshakeMessage.Answer answer) {
-        network.send(endpoint, Network.Priority.LIVENESS, frame(answer.sender().node(), answer));
+    /// Does nothing while the link works.
+    void askThroughRelay(NodeId peer, HandshakeMessage.Question question) {
+        var _ =
+                outgoing.relayIfNeeded(
+                        peer, Network.Priority.LIVENESS, frame(question.sender().node(), question));
+    }
+
+    void answer(NodeId asker, HandshakeMessage.Answer answer) {
+        Bytes frame = frame(answer.sender().node(), answer);
+        if (!outgoing.relayIfNeeded(asker, Network.Priority.LIVENESS, frame))
+            network.send(asker, Network.Priority.LIVENESS, frame);
     }
 
     private Bytes frame(NodeId from, HandshakeMessage message) {

@@ -12,6 +12,7 @@ import io.capstan.node.catalog.RemovalReports;
 import io.capstan.node.identity.Identity;
 import io.capstan.node.message.FrameOrigin;
 import io.capstan.node.message.IncomingFrames;
+import io.capstan.node.message.OutgoingFrames;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -73,6 +74,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
             FolderHistory folder,
             PeerProcesses peers,
             Network network,
+            OutgoingFrames outgoing,
             LocalNode node) {
         this.self = self;
         this.options = options;
@@ -83,7 +85,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
         this.peers = peers;
         this.node = node;
         start = new StartHistory.Start(identity.incarnation(), processId, node.logPosition());
-        sender = new HandshakeSender(network, identity.cluster());
+        sender = new HandshakeSender(network, outgoing, identity.cluster());
         addresses = new PeerAddresses(self, catalog, peers, options.joinAddresses());
         progress =
                 new StartProgress(
@@ -171,8 +173,10 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
     }
 
     private void askPeers(ProcessIntroduction own) {
-        for (String address : addresses.search(this::mustAsk))
-            sender.ask(address, new HandshakeMessage.Question(own, nowNanos));
+        var question = new HandshakeMessage.Question(own, nowNanos);
+        for (String address : addresses.search(this::mustAsk)) sender.ask(address, question);
+        for (NodeEntry peer : catalog.nodes())
+            if (mustAsk(peer.id())) sender.askThroughRelay(peer.id(), question);
         toAskSoon.clear();
         nextRoundNanos = nowNanos + (isServing() ? INTERVAL_NANOS : SHORT_INTERVAL_NANOS);
     }

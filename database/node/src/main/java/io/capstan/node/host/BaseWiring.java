@@ -17,6 +17,7 @@ import io.capstan.node.handshake.FolderHistory;
 import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.Identity;
 import io.capstan.node.identity.InitialCluster;
+import io.capstan.node.link.LinkTable;
 import io.capstan.node.message.MessageSender;
 import io.capstan.node.message.OutgoingFrames;
 import io.capstan.node.replica.OutdatedReplicas;
@@ -34,6 +35,7 @@ final class BaseWiring {
     final Catalog catalog = new Catalog();
     final TicketSequence tickets = new TicketSequence();
     final RunQueue runQueue = new RunQueue();
+    final LinkTable links = new LinkTable();
     final Stripes stripes;
     final OutdatedReplicas outdated;
     final FolderHistory folder;
@@ -79,7 +81,7 @@ final class BaseWiring {
         timers = new Timers(Math.max(1, options.replication().heartbeatInterval().toNanos() / 4));
         outgoing =
                 new OutgoingFrames(
-                        ports.network(), identity.cluster(), self, identity.incarnation());
+                        ports.network(), links, identity.cluster(), self, identity.incarnation());
         sender = new MessageSender(outgoing);
         local = new LocalRequests(identity.cluster(), clock.hybrid());
         tracer = new RequestTracer(self, observer, sender);

@@ -14,6 +14,7 @@ import io.capstan.node.handshake.PeerProcesses;
 import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.node.keys.NodeKeys;
+import io.capstan.node.link.Links;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.replica.AbsentBatches;
 import io.capstan.node.replica.ReplicaPolicies;
@@ -43,6 +44,7 @@ final class HostWiring {
     private final MessageDispatcher messages;
     private final HandshakeEffects handshakeEffects;
     private final Handshakes handshakes;
+    private final Links links;
     private final IncomingFrames incoming;
     private final CatalogSync catalogSync;
     private final VersionSync versionSync;
@@ -105,8 +107,20 @@ final class HostWiring {
                         base.folder,
                         peers,
                         ports.network(),
+                        base.outgoing,
                         handshakeEffects);
-        incoming = new IncomingFrames(base.identity.cluster(), base.clock.hybrid(), handshakes);
+        links =
+                new Links(
+                        base.self,
+                        base.links,
+                        base.outgoing,
+                        ports.network(),
+                        base.catalog,
+                        storage.versions,
+                        observer,
+                        options.liveness().deadAfter());
+        incoming =
+                new IncomingFrames(base.identity.cluster(), base.clock.hybrid(), handshakes, links);
         catalogSync =
                 new CatalogSync(
                         base.catalog,
@@ -218,6 +232,7 @@ final class HostWiring {
                 dispatch.requests.ofReplicas().feeds(),
                 // 6. Send what all parts have queued, in as few frames as possible.
                 runner::runCoordinator,
+                links,
                 frameSender);
     }
 
@@ -275,6 +290,7 @@ final class HostWiring {
                 storage.replicas,
                 dispatch.actors.liveness,
                 messages,
+                links,
                 storage.versions,
                 dispatch.requests.lies(),
                 dispatch.overload);

@@ -11,6 +11,7 @@ import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.node.keys.Accusation;
+import io.capstan.node.link.LinkFault;
 import io.capstan.node.overload.OverloadStatus;
 import java.util.List;
 import java.util.Optional;
@@ -87,7 +88,8 @@ public record NodeStatus(
             String admin,
             Liveness liveness,
             Optional<Suspicion> suspicion,
-            String refusedFrames) {}
+            String refusedFrames,
+            Optional<LinkFault> linkFault) {}
 
     /// - `forMillis`: how long this node has held its current opinion of the other.
     /// - `why`: what was observed here, as a sentence; `phi`: how unlikely the silence on the link

@@ -11,6 +11,7 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.dispatch.MessageDispatcher;
 import io.capstan.node.identity.Identity;
 import io.capstan.node.keys.WitnessedLies;
+import io.capstan.node.link.Links;
 import io.capstan.node.overload.OverloadProtection;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
@@ -30,6 +31,7 @@ record StatusBuilder(
         Replicas replicas,
         LivenessActor liveness,
         MessageDispatcher messages,
+        Links links,
         ClusterVersionTracker versions,
         WitnessedLies lies,
         OverloadProtection overload) {
@@ -93,7 +95,8 @@ record StatusBuilder(
                                 node.adminAddress(),
                                 liveness.liveness(node.id()),
                                 suspicion(node.id()),
-                                messages.refusal(node.id())));
+                                messages.refusal(node.id()),
+                                links.fault(node.id())));
         return peers;
     }
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class ArrivedFrame {
     public final NodeId from;
     final Bytes bytes;
+    final boolean wasRelayed;
 
     private @Nullable Frame frame;
 
@@ -25,8 +26,17 @@ public final class ArrivedFrame {
     private List<@Nullable Request> requests = Collections.emptyList();
 
     public ArrivedFrame(NodeId from, Bytes bytes) {
+        this(from, bytes, false);
+    }
+
+    static ArrivedFrame relayed(Bytes bytes) {
+        return new ArrivedFrame(FrameCodec.sender(bytes), bytes, true);
+    }
+
+    private ArrivedFrame(NodeId from, Bytes bytes, boolean wasRelayed) {
         this.from = from;
         this.bytes = bytes;
+        this.wasRelayed = wasRelayed;
     }
 
     public int length() {

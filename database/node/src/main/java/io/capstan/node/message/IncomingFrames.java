@@ -12,6 +12,7 @@ import io.capstan.kernel.time.HybridClock;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,18 @@ public final class IncomingFrames {
         boolean accepts(Frame.Header header, @Nullable FrameOrigin origin);
     }
 
+    /// Receives what concerns the links between nodes.
+    public interface LinkListener {
+        void arrivedDirectly(Frame.Header header);
+
+        void reportReceived(NodeId from, Bytes body);
+
+        /// Returns the frame if it is meant for this node.
+        Optional<Bytes> takeOrPassOn(Frame.Header carrier, RelayedFrame relayed);
+    }
+
     private final ClusterId cluster;
+    private final LinkListener links;
     private final SenderCheck senderCheck;
     private final HybridClock hybrid;
     private final ArrayDeque<ArrivedFrame> liveness = new ArrayDeque<>();
@@ -83,7 +95,9 @@ public final class IncomingFrames {
     private long lamport;
     private long delivered;
 
-    public IncomingFrames(ClusterId cluster, HybridClock hybrid, SenderCheck senderCheck) {
+    public IncomingFrames(
+            ClusterId cluster, HybridClock hybrid, SenderCheck senderCheck, LinkListener links) {
+        this.links = links;
         this.senderCheck = senderCheck;
         this.cluster = cluster;
         this.hybrid = hybrid;
@@ -189,14 +203,15 @@ public final class IncomingFrames {
                         ? FrameOrigin.decode(envelopes.getFirst().body())
                         : null;
         if (sender.isClient() || senderCheck.accepts(header, origin))
-            deliverMessages(arrived, frame, origin == null ? 0 : 1, to);
+            deliverMessages(arrived, frame, origin == null ? 0 : 1, wallMillis, to);
     }
 
     private static boolean beginsWith(List<Envelope> envelopes, int kind) {
         return !envelopes.isEmpty() && envelopes.getFirst().kind() == kind;
     }
 
-    private void deliverMessages(ArrivedFrame arrived, Frame frame, int first, Receiver to) {
+    private void deliverMessages(
+            ArrivedFrame arrived, Frame frame, int first, long wallMillis, Receiver to) {
         Frame.Header header = frame.header();
         NodeId sender = header.from();
         SeenFrames seen = senders.computeIfAbsent(sender, s -> new SeenFrames());
@@ -209,8 +224,30 @@ public final class IncomingFrames {
         if (!leaps) lamport = Math.max(lamport, header.lamport());
         delivered++;
         boolean repeated = !seen.isNew(header.lamport());
-        for (int i = first; i < frame.envelopes().size(); i++)
-            to.envelope(header, frame.envelopes().get(i), arrived.requestAt(i), repeated);
+        boolean ofNode = !sender.isClient();
+        if (ofNode && !arrived.wasRelayed) links.arrivedDirectly(header);
+        for (int i = first; i < frame.envelopes().size(); i++) {
+            Envelope envelope = frame.envelopes().get(i);
+            if (!ofNode || !envelope.concernsLink())
+                to.envelope(header, envelope, arrived.requestAt(i), repeated);
+            else if (!repeated) deliverToLinks(arrived, header, envelope, wallMillis, to);
+        }
+    }
+
+    /// Not for repeated frames: a relay could carry the second copy to a receiver that has
+    /// restarted and does not recognize it.
+    private void deliverToLinks(
+            ArrivedFrame arrived,
+            Frame.Header header,
+            Envelope envelope,
+            long wallMillis,
+            Receiver to) {
+        if (envelope.kind() == Envelope.LINK_REPORT)
+            links.reportReceived(header.from(), envelope.body());
+        if (envelope.kind() != Envelope.RELAYED) return;
+        if (arrived.wasRelayed) throw new MalformedDataException("a relayed frame inside another");
+        links.takeOrPassOn(header, RelayedFrame.decode(envelope.body()))
+                .ifPresent(inner -> decode(ArrivedFrame.relayed(inner), wallMillis, to));
     }
 
     /// Both sides see this message. Setting a clock back does not help a running node: its hybrid

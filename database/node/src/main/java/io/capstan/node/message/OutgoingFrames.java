@@ -30,17 +30,31 @@ public final class OutgoingFrames {
     /// A frame is closed at this size, so that the frames of a turn stay easy to transport.
     private static final int TARGET_BYTES = 2 << 20;
 
+    private static final int FRAME_OVERHEAD_BYTES =
+            FrameCodec.HEADER_BYTES + 2 * FrameCodec.ENVELOPE_BYTES + FrameOrigin.MAX_BYTES;
+
+    /// Leaves room for a second frame around the first, in which a relay carries it.
     private static final int MAX_BODY_BYTES =
-            FrameCodec.MAX_FRAME_BYTES
-                    - FrameCodec.HEADER_BYTES
-                    - 2 * FrameCodec.ENVELOPE_BYTES
-                    - FrameOrigin.MAX_BYTES;
+            FrameCodec.MAX_FRAME_BYTES - 2 * FRAME_OVERHEAD_BYTES - RelayedFrame.HEADER_BYTES;
 
     /// Leaves room for the [FrameOrigin], or for what completes a client's last outcome.
     private static final int MAX_MESSAGES = FrameCodec.MAX_ENVELOPES - 2;
 
     /// The most peers whose empty buffers are kept for the next turn.
     private static final int MAX_IDLE_BATCHES = 1_024;
+
+    /// Knows which links to other nodes work.
+    public interface Routes {
+        /// The node sends the peer more than reports and probes.
+        void used(NodeId peer);
+
+        /// The peer itself, or the node that relays to it.
+        NodeId nextHop(NodeId peer, Priority priority);
+
+        void sentDirectly(NodeId peer, Priority priority, long lamport);
+    }
+
+    private record DirectFrame(NodeId to, Priority priority, Envelope envelope) {}
 
     /// The messages for one peer with one priority.
     private static final class PeerBatch {
@@ -73,6 +87,8 @@ public final class OutgoingFrames {
     private static final Comparator<PeerBatch> BY_PEER = Comparator.comparing(batch -> batch.to);
 
     private final Network network;
+    private final Routes routes;
+    private final List<DirectFrame> directFrames = new ArrayList<>();
     private final ClusterId cluster;
     private final NodeId self;
 
@@ -82,8 +98,10 @@ public final class OutgoingFrames {
     private long lamport;
     private long sent;
 
-    public OutgoingFrames(Network network, ClusterId cluster, NodeId self, long incarnation) {
+    public OutgoingFrames(
+            Network network, Routes routes, ClusterId cluster, NodeId self, long incarnation) {
         this.network = network;
+        this.routes = routes;
         this.cluster = cluster;
         this.self = self;
         this.incarnation = incarnation;
@@ -102,6 +120,30 @@ public final class OutgoingFrames {
         Objects.requireNonNull(byPriority.get(priority)).add(to, envelope);
     }
 
+    /// Adds a message that gets a frame of its own, and is never relayed.
+    public void addDirectFrame(NodeId to, Priority priority, Envelope envelope) {
+        if (envelope.body().length() <= FrameCodec.MAX_FRAME_BYTES - FRAME_OVERHEAD_BYTES)
+            directFrames.add(new DirectFrame(to, priority, envelope));
+    }
+
+    /// Adds a frame for the next node on the way to its receiver.
+    public void relay(Priority priority, RelayedFrame frame) {
+        NodeId next = routes.nextHop(frame.receiver(), priority);
+        routes.used(next);
+        addDirectFrame(next, priority, frame.toEnvelope());
+    }
+
+    /// Relays a frame of this node if its link is broken, and returns whether it did.
+    public boolean relayIfNeeded(NodeId to, Priority priority, Bytes frame) {
+        if (routes.nextHop(to, priority).equals(to)) return false;
+        relay(priority, new RelayedFrame(to, 1, frame));
+        return true;
+    }
+
+    public boolean hasMessages(Priority priority) {
+        return !Objects.requireNonNull(byPriority.get(priority)).filled.isEmpty();
+    }
+
     /// The number of frames sent so far.
     public long sent() {
         return sent;
@@ -113,6 +155,13 @@ public final class OutgoingFrames {
         lamport = Math.max(lamport, heardLamport);
         for (PriorityClass lane : byPriority.values())
             if (!lane.filled.isEmpty()) flush(lane, hybrid);
+        if (directFrames.isEmpty()) return;
+        for (DirectFrame each : directFrames)
+            sendDirectly(
+                    each.to,
+                    each.priority,
+                    encode(each.to, each.priority, List.of(each.envelope), hybrid));
+        directFrames.clear();
     }
 
     private void flush(PriorityClass lane, HybridTime hybrid) {
@@ -143,11 +192,29 @@ public final class OutgoingFrames {
 
     private void sendFrame(
             NodeId to, Priority priority, List<Envelope> envelopes, HybridTime hybrid) {
+        Bytes frame = encode(to, priority, envelopes, hybrid);
+        if (to.isClient()) {
+            network.send(to, priority, frame);
+            return;
+        }
+        if (envelopes.size() > 1 || envelopes.getFirst().kind() != Envelope.LINK_REPORT)
+            routes.used(to);
+        if (!relayIfNeeded(to, priority, frame)) sendDirectly(to, priority, frame);
+    }
+
+    /// Sends the frame that was encoded last.
+    private void sendDirectly(NodeId peer, Priority priority, Bytes frame) {
+        routes.sentDirectly(peer, priority, lamport);
+        network.send(peer, priority, frame);
+    }
+
+    private Bytes encode(
+            NodeId to, Priority priority, List<Envelope> envelopes, HybridTime hybrid) {
         lamport++;
         sent++;
         Frame.Header header =
                 new Frame.Header(priority, cluster, self, incarnation, hybrid, lamport);
-        network.send(to, priority, FrameCodec.encode(new Frame(header, withOrigin(to, envelopes))));
+        return FrameCodec.encode(new Frame(header, withOrigin(to, envelopes)));
     }
 
     private List<Envelope> withOrigin(NodeId to, List<Envelope> messages) {

@@ -45,6 +45,7 @@ public final class TestCluster implements Clock {
     private final Map<NodeId, TestClient> clients = new TreeMap<>();
     private final TreeSet<String> isolatedNodes = new TreeSet<>();
     private final TreeSet<String> otherSide = new TreeSet<>();
+    private final TreeSet<String> cutLinks = new TreeSet<>();
     private final ProgramVersions program;
     private final PriorityQueue<Event> events =
             new PriorityQueue<>((a, b) ->
@@ -175,6 +176,15 @@ public final class TestCluster implements Clock {
         otherSide.addAll(List.of(side));
     }
 
+    /// Cuts the link between two machines in both directions.
+    public void cut(String one, String other) {
+        cutLinks.addAll(List.of(one + ">" + other, other + ">" + one));
+    }
+
+    public void repairLinks() {
+        cutLinks.clear();
+    }
+
     public void kill(String name) {
         node(name).kill();
     }
@@ -272,8 +282,9 @@ public final class TestCluster implements Clock {
 
     private void transmit(TestNode from, TestNode to, Bytes frame) {
         boolean sameSide = otherSide.contains(from.name) == otherSide.contains(to.name);
-        if (sameSide && !isolatedNodes.contains(from.name))
-            deliver(FrameCodec.sender(frame), to, frame);
+        if (sameSide
+                && !cutLinks.contains(from.name + ">" + to.name)
+                && !isolatedNodes.contains(from.name)) deliver(FrameCodec.sender(frame), to, frame);
     }
 
     void deliver(NodeId from, TestNode to, Bytes frame) {

@@ -17,6 +17,7 @@ import io.capstan.core.wire.FrameCodec;
 import io.capstan.kernel.time.HybridClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -24,10 +25,11 @@ import org.junit.jupiter.api.Test;
 class IncomingFramesTest {
     private static final ClusterId CLUSTER = new ClusterId(3);
     private static final NodeId NODE = new NodeId(7);
+    private static final NodeId RELAY = new NodeId(8);
     private static final NodeId CLIENT = NodeId.client(9);
 
     private final IncomingFrames frames =
-            new IncomingFrames(CLUSTER, new HybridClock(250), new AnySender());
+            new IncomingFrames(CLUSTER, new HybridClock(250), new AnySender(), new LastHop());
     private final List<String> received = new ArrayList<>();
 
     private final IncomingFrames.Receiver receiver =
@@ -122,6 +124,59 @@ class IncomingFramesTest {
         @Override
         public boolean accepts(Frame.Header header, @Nullable FrameOrigin origin) {
             return true;
+        }
+    }
+
+    private static Bytes carrying(Bytes inner, NodeId relay, long lamport) {
+        var header = new Frame.Header(Priority.DATA, CLUSTER, relay, 1, HybridTime.ZERO, lamport);
+        return FrameCodec.encode(
+                new Frame(header, List.of(new RelayedFrame(new NodeId(1), 2, inner).toEnvelope())));
+    }
+
+    private void deliverFrom(Bytes... all) {
+        for (Bytes each : all)
+            assertThat(frames.offer(new ArrivedFrame(FrameCodec.sender(each), each))).isTrue();
+        frames.markTurn();
+        frames.drain(0, receiver);
+    }
+
+    @Test
+    void aFrameThatArrivesByTwoWaysIsRecognizedAndARepeatedCarrierIsIgnored() {
+        Bytes inner = frame(NODE, Priority.DATA, 1);
+        deliverFrom(carrying(inner, RELAY, 1), carrying(inner, RELAY, 1), inner);
+        assertThat(received).containsExactly(NODE.toString(), "again " + NODE);
+    }
+
+    @Test
+    void onlyNodesRelayAndOnlyThePlainFramesOfNodes() {
+        Bytes inner = frame(NODE, Priority.DATA, 1);
+        deliverFrom(
+                carrying(inner, CLIENT, 1),
+                carrying(frame(CLIENT, Priority.DATA, 2), RELAY, 1),
+                carrying(carrying(inner, NODE, 2), RELAY, 2));
+        assertThat(received)
+                .containsExactly(
+                        CLIENT.toString(),
+                        "a relayed frame from or to a client",
+                        "a relayed frame inside another");
+    }
+
+    @Test
+    void aRelayedFrameKeepsItsBytes() {
+        assertThat(new RelayedFrame(NODE, 2, Bytes.utf8("x")).toEnvelope().body().toArray())
+                .containsExactly(0, 0, 0, 0, 0, 0, 0, 7, 2, 120);
+    }
+
+    private static final class LastHop implements IncomingFrames.LinkListener {
+        @Override
+        public void arrivedDirectly(Frame.Header header) {}
+
+        @Override
+        public void reportReceived(NodeId from, Bytes body) {}
+
+        @Override
+        public Optional<Bytes> takeOrPassOn(Frame.Header carrier, RelayedFrame relayed) {
+            return Optional.of(relayed.frame());
         }
     }
 }

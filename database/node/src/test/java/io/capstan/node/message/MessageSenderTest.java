@@ -19,6 +19,7 @@ import io.capstan.core.time.LatestWrites;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.ReadPositionCodec;
+import io.capstan.node.link.LinkTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class MessageSenderTest implements Network {
         LatestWrites write = LatestWrites.of(new ShardId(4), new ReplicaId(1), time);
         var reached = new ReadPosition(new Position.CausalPast(write, LatestWrites.NONE), time);
         var done = new Outcome.Done(Result.WRITTEN, new ShardId(4), reached, time);
-        var frames = new OutgoingFrames(this, new ClusterId(1), new NodeId(1), 1);
+        var frames = new OutgoingFrames(this, new LinkTable(), new ClusterId(1), new NodeId(1), 1);
 
         new MessageSender(frames)
                 .sendOutcome(new NodeId(-1), new RequestId(new ClientId(1), 1), done);

@@ -156,7 +156,15 @@ public enum FaultKind {
     SLOW_PRIMARY(Group.BYZANTINE),
     /// One replica more than the table tolerates gives the same false answers. This negative
     /// control must end in a violation, so it occurs only if no other fault is asked for.
-    COLLUDE(Group.BYZANTINE);
+    COLLUDE(Group.BYZANTINE),
+    /// Frames from the first target to the second are lost; if `parameter` is 0, also those back.
+    CUT_LINK(Group.NETWORK),
+    /// One connection from the first target to the second loses all frames until its sender
+    /// replaces it. `parameter`: 0 for that of the heartbeats, 1 for that of data.
+    SILENT_CONNECTION(Group.NETWORK),
+    /// Between the two targets, a frame of more than `parameter` bytes is lost, and so is all that
+    /// follows on its connection.
+    LARGE_PACKETS(Group.NETWORK);
 
     /// What a kind affects.
     public enum Group {

@@ -1,5 +1,6 @@
 package io.capstan.sim.network;
 
+import io.capstan.core.port.Network.Priority;
 import io.capstan.sim.clock.VirtualTime;
 import io.capstan.sim.fault.Fault;
 import java.util.ArrayList;
@@ -72,6 +73,23 @@ public final class NetworkFaults {
             case MUTE ->
                     onLinks(linksToClients(fault), l -> l.cut(fault.kind()), SimLink::removeCut);
             case RING -> cut(fault, (a, b) -> !areNeighbours(fault.targets(), a, b));
+            case CUT_LINK ->
+                    onLinks(
+                            linksOfPair(fault, fault.parameter() == 0),
+                            l -> l.cut(fault.kind()),
+                            SimLink::removeCut);
+            case SILENT_CONNECTION -> {
+                Priority priority = fault.parameter() == 0 ? Priority.LIVENESS : Priority.DATA;
+                yield onLinks(
+                        linksOfPair(fault, false),
+                        l -> l.silentConnections.put(priority, fault.kind()),
+                        l -> l.silentConnections.remove(priority));
+            }
+            case LARGE_PACKETS ->
+                    onLinks(
+                            linksOfPair(fault, true),
+                            l -> l.maxFrameBytes = fault.parameter(),
+                            SimLink::passLargeFrames);
             case PAUSE,
                     SUSPEND,
                     CRASH,
@@ -142,6 +160,16 @@ public final class NetworkFaults {
             }
         }
         return onLinks(links, l -> l.cut(fault.kind()), SimLink::removeCut);
+    }
+
+    private List<SimLink> linksOfPair(Fault fault, boolean bothDirections) {
+        if (fault.targets().size() != 2)
+            throw new IllegalArgumentException(fault.kind().word() + " needs two nodes");
+        int one = fault.targets().getFirst();
+        int other = fault.targets().getLast();
+        return bothDirections
+                ? List.of(network.link(one, other), network.link(other, one))
+                : List.of(network.link(one, other));
     }
 
     /// The links from and to the targets, including those of clients.

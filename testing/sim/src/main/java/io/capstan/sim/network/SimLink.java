@@ -1,7 +1,13 @@
 package io.capstan.sim.network;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.port.Network.Priority;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.wire.FrameCodec;
 import io.capstan.sim.fault.FaultKind;
+import java.util.EnumMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One direction between two places: its current latency and faults.
@@ -29,6 +35,10 @@ final class SimLink {
     long clogUntil;
     long lastArrival;
     int inFlight;
+    long maxFrameBytes = Long.MAX_VALUE;
+
+    /// The connections that lose every frame, each with the fault that has caused it.
+    final Map<Priority, FaultKind> silentConnections = new EnumMap<>(Priority.class);
 
     SimLink(Randomness random) {
         this.random = random;
@@ -71,7 +81,25 @@ final class SimLink {
         if (activeCuts > 0) activeCuts--;
     }
 
+    /// The fault by which this frame's connection loses it; null if there is none.
+    @Nullable FaultKind silences(NodeId from, NodeId to, Bytes frame) {
+        boolean isTooLarge = frame.length() > maxFrameBytes;
+        if (!isTooLarge && silentConnections.isEmpty()) return null;
+        // A handshake has a connection of its own.
+        if (from.isClient() || to.isClient()) return isTooLarge ? FaultKind.LARGE_PACKETS : null;
+        Priority priority = FrameCodec.priority(frame);
+        if (isTooLarge) silentConnections.putIfAbsent(priority, FaultKind.LARGE_PACKETS);
+        return silentConnections.get(priority);
+    }
+
+    void passLargeFrames() {
+        maxFrameBytes = Long.MAX_VALUE;
+        silentConnections.values().removeIf(FaultKind.LARGE_PACKETS::equals);
+    }
+
     void clearFaults() {
+        passLargeFrames();
+        silentConnections.clear();
         activeCuts = 0;
         extraDrop = 0;
         extraDuplicate = 0;

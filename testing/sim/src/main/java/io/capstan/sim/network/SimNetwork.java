@@ -3,6 +3,7 @@ package io.capstan.sim.network;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.port.Network.Priority;
 import io.capstan.core.random.Randomness;
 import io.capstan.sim.clock.VirtualTime;
 import io.capstan.sim.fault.FaultCounts;
@@ -14,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// Carries frames between places (nodes and clients), with the latency and losses of its profile
 /// and the effects of faults.
 ///
-/// It never looks into a frame. Each link has its own random stream, so that one more frame on a
-/// link changes nothing on another. Frames may overtake one another. Priorities make no difference
-/// here, because no frame waits for another.
+/// Each link has its own random stream, so that one more frame on a link changes nothing on
+/// another. Frames may overtake one another, and none waits for another. So a frame's priority only
+/// says which connection carries it.
 public final class SimNetwork {
     private static final long MILLI = 1_000_000;
     private static final long LOCAL_NANOS = 1_000;
@@ -76,13 +77,21 @@ public final class SimNetwork {
         if (toPlace == null) return;
         SimLink link = link(fromPlace, toPlace);
         long now = time.nanos();
-        if (fromPlace != toPlace && drops(link)) return;
+        FaultKind silence = link.silences(from, to, frame);
+        if (silence != null) faultCounts.count(silence);
+        if (silence != null || (fromPlace != toPlace && drops(link))) return;
         Bytes carried = fromPlace == toPlace ? frame : maybeCorrupt(link, fromPlace, frame);
         FrameInFlight inFlightFrame =
                 new FrameInFlight(
                         fromPlace, toPlace, from, to, carried, FrameInFlight.ANY_INCARNATION);
         if (fromPlace == toPlace) schedule(link, now + LOCAL_NANOS, inFlightFrame);
         else transmit(link, now, inFlightFrame);
+    }
+
+    /// The node at this place replaces a connection.
+    public void reconnect(int fromPlace, NodeId to, Priority priority) {
+        Integer toPlace = places.get(to);
+        if (toPlace != null) link(fromPlace, toPlace).silentConnections.remove(priority);
     }
 
     private boolean drops(SimLink link) {

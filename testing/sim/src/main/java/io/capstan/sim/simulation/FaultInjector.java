@@ -107,7 +107,10 @@ final class FaultInjector {
                     BRIDGE,
                     RING,
                     REPEAT,
-                    MUTE ->
+                    MUTE,
+                    CUT_LINK,
+                    SILENT_CONNECTION,
+                    LARGE_PACKETS ->
                     FaultActions.scheduleEnd(world, fault, world.beginOnNetwork(fault));
             case PAUSE -> target(fault).pause(calls, fault.durationNanos());
             case SUSPEND -> roleFaults.suspendLeader(fault);

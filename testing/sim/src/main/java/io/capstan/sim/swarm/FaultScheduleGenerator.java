@@ -91,6 +91,8 @@ public final class FaultScheduleGenerator {
             case PARTITION, ONE_WAY -> minorityFault(draw, at, kind, duration(draw, 300, 5_000), 0);
             case BRIDGE -> minorityFault(draw, at, kind, duration(draw, 300, 5_000), place(draw));
             case RING -> new Fault(at, kind, shuffledPlaces(draw), duration(draw, 300, 5_000), 0);
+            case CUT_LINK, SILENT_CONNECTION -> linkFault(draw, at, kind, draw.below(2));
+            case LARGE_PACKETS -> linkFault(draw, at, kind, draw.between(500, 1_500));
             case PAUSE -> nodeFault(draw, at, kind, duration(draw, 20, 4_000), portCall(draw));
             case CRASH -> nodeFault(draw, at, kind, duration(draw, 10, 3_000), portCall(draw));
             case POWER_LOSS -> new Fault(at, kind, List.of(), duration(draw, 10, 500), 0);
@@ -173,6 +175,16 @@ public final class FaultScheduleGenerator {
     private Fault nodeFault(
             Randomness draw, long at, FaultKind kind, long duration, long parameter) {
         return new Fault(at, kind, List.of(place(draw)), duration, parameter);
+    }
+
+    /// Long enough that frames are often relayed, and sometimes a connection is replaced.
+    private Fault linkFault(Randomness draw, long at, FaultKind kind, long parameter) {
+        return new Fault(
+                at,
+                kind,
+                shuffledPlaces(draw).subList(0, 2),
+                duration(draw, 1_500, 9_000),
+                parameter);
     }
 
     private static Fault roleFault(Randomness draw, long at, FaultKind kind, long duration) {

@@ -237,6 +237,11 @@ public final class SimNode implements Endpoint {
             }
 
             @Override
+            public void reconnect(NodeId to, Priority priority) {
+                world.network().reconnect(place, to, priority);
+            }
+
+            @Override
             public void sendToAddress(String address, Bytes frame) {
                 mine.beforeEffect();
                 world.network()

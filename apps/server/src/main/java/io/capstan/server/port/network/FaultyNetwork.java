@@ -107,6 +107,16 @@ public final class FaultyNetwork implements Network {
         network.setReading(client, reads);
     }
 
+    @Override
+    public void reconnect(NodeId to, Priority priority) {
+        network.reconnect(to, priority);
+    }
+
+    @Override
+    public long partialFrameBytes(NodeId from, Priority priority) {
+        return network.partialFrameBytes(from, priority);
+    }
+
     private void applyRules(String address, Runnable send) {
         for (LinkRule line : address.isEmpty() ? List.<LinkRule>of() : rules) {
             if (!line.address.equals("*")

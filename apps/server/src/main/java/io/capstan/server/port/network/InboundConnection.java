@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// One connection that a peer or a client opened to this node. All its frames come from one sender,
 /// and a client's answers go back over it.
@@ -116,15 +115,11 @@ final class InboundConnection extends ByteToMessageDecoder
         if (isFirstFrame && confirmsIdentity(frame)) return;
         if (!guard.admits(frame)) return;
         NodeId from = FrameCodec.sender(frame);
-        if (state == State.UNIDENTIFIED) identify(from);
+        if (state == State.UNIDENTIFIED) identify(from, frame);
         if (state == State.CLOSING) return;
         if (!sender.equals(from))
             throw new MalformedDataException(
                     "received a frame of " + from + " on the connection of " + sender);
-        if (!from.isClient()) {
-            AtomicLong heard = network.lastHeardNanos(from);
-            if (heard != null) heard.setRelease(lastFrameNanos);
-        }
         if (isSuperseded) {
             isSuperseded = false;
             network.senderIdentified(from, this);
@@ -150,12 +145,14 @@ final class InboundConnection extends ByteToMessageDecoder
         isSuperseded = true;
     }
 
-    private void identify(NodeId from) {
+    private void identify(NodeId from, Bytes firstFrame) {
         if (from.isNone()) throw new MalformedDataException("a frame without a sender");
         sender = from;
         changeState(network.isPeer(from) ? State.PEER : State.EXTERNAL);
         connections.identified(this);
-        if (state != State.CLOSING) network.senderIdentified(from, this);
+        if (state == State.CLOSING) return;
+        network.senderIdentified(from, this);
+        if (!from.isClient()) network.peerConnected(from, FrameCodec.priority(firstFrame), this);
     }
 
     /// Unlike the superclass, does not read on when the input held no complete frame: a paused

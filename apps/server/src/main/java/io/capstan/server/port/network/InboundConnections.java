@@ -2,6 +2,7 @@ package io.capstan.server.port.network;
 
 import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.SequencedSet;
@@ -16,7 +17,7 @@ import java.util.function.Predicate;
 /// loop.
 final class InboundConnections {
     /// The most connections of one known node: one for each priority class, plus those that a
-    /// broken network left behind. Above it, that node's oldest connection is closed.
+    /// broken network left behind. Above it, the one that has been silent longest is closed.
     static final int MAX_PER_PEER = 8;
 
     /// The state of an accepted connection.
@@ -96,7 +97,10 @@ final class InboundConnections {
             case PEER -> {
                 Predicate<InboundConnection> same = other -> other.isPeer(one.sender());
                 if (count(same) > MAX_PER_PEER)
-                    all.stream().filter(same).findFirst().ifPresent(InboundConnection::closeNow);
+                    all.stream()
+                            .filter(same)
+                            .min(Comparator.comparingLong(InboundConnection::lastFrameNanos))
+                            .ifPresent(InboundConnection::closeNow);
             }
             case UNIDENTIFIED, CLOSING -> {}
         }

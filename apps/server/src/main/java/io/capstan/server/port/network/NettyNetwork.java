@@ -17,7 +17,6 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -50,18 +49,20 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
         void resumeReading();
     }
 
-    private record OutboundKey(NodeId to, Priority priority) implements Comparable<OutboundKey> {
+    private record PeerAndClass(NodeId peer, Priority priority)
+            implements Comparable<PeerAndClass> {
         @Override
-        public int compareTo(OutboundKey other) {
-            int byNode = to.compareTo(other.to);
+        public int compareTo(PeerAndClass other) {
+            int byNode = peer.compareTo(other.peer);
             return byNode != 0 ? byNode : priority.compareTo(other.priority);
         }
     }
 
     private final EventLoops loops;
     private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentSkipListMap<>();
-    private final Map<NodeId, AtomicLong> lastHeardNanos = new ConcurrentSkipListMap<>();
-    private final Map<OutboundKey, OutboundConnection> outbound = new ConcurrentSkipListMap<>();
+    private final Map<PeerAndClass, InboundConnection> inboundOfPeers =
+            new ConcurrentSkipListMap<>();
+    private final Map<PeerAndClass, OutboundConnection> outbound = new ConcurrentSkipListMap<>();
     private final Map<NodeId, InboundConnection> connectionsBySender =
             new ConcurrentSkipListMap<>();
     private final Set<InboundConnection> accepted = ConcurrentHashMap.newKeySet();
@@ -69,7 +70,6 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
     private final AtomicLong dropped = new AtomicLong();
     private final InboundConnections inboundConnections;
     private final RefusalListener refusals;
-    private final Duration maxSilence;
     private final PortSecurity security;
     private final AddressProbes probes;
     private @Nullable FrameInbox inbox;
@@ -87,18 +87,7 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
             ConnectionLimits bounds,
             RefusalListener refusals,
             PortSecurity security) {
-        this(loops, bounds, refusals, security, OutboundConnection.MAX_SILENCE);
-    }
-
-    /// `maxSilence`: how long a peer may say nothing before its connections are replaced.
-    NettyNetwork(
-            EventLoops loops,
-            ConnectionLimits bounds,
-            RefusalListener refusals,
-            PortSecurity security,
-            Duration maxSilence) {
         this.security = security;
-        this.maxSilence = maxSilence;
         this.loops = loops;
         this.inboundConnections = new InboundConnections(bounds);
         this.refusals = refusals;
@@ -178,7 +167,7 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
         InetSocketAddress before = addresses.put(node, address);
         if (before == null || before.equals(address)) return;
         for (Priority priority : Priority.values()) {
-            OutboundConnection old = outbound.remove(new OutboundKey(node, priority));
+            OutboundConnection old = outbound.remove(new PeerAndClass(node, priority));
             if (old != null) old.close();
         }
     }
@@ -188,10 +177,21 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
         return dropped.get();
     }
 
-    /// When a node that is spoken to last said anything, for its connections to keep up to date;
-    /// null for all others.
-    @Nullable AtomicLong lastHeardNanos(NodeId node) {
-        return lastHeardNanos.get(node);
+    /// See [io.capstan.core.port.Network#reconnect].
+    public void reconnect(NodeId to, Priority priority) {
+        OutboundConnection connection = outbound.get(new PeerAndClass(to, priority));
+        if (connection != null) connection.abort();
+    }
+
+    /// See [io.capstan.core.port.Network#partialFrameBytes].
+    public long partialFrameBytes(NodeId from, Priority priority) {
+        InboundConnection connection = inboundOfPeers.get(new PeerAndClass(from, priority));
+        return connection == null ? 0 : connection.partialFrameBytes();
+    }
+
+    /// The node sends the frames of this class over this connection now.
+    void peerConnected(NodeId peer, Priority priority, InboundConnection connection) {
+        inboundOfPeers.put(new PeerAndClass(peer, priority), connection);
     }
 
     /// See [io.capstan.core.port.Network#send].
@@ -201,7 +201,7 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
             answer(to, frame);
             return;
         }
-        outbound.computeIfAbsent(new OutboundKey(to, priority), lane -> newOutbound(lane, address))
+        outbound.computeIfAbsent(new PeerAndClass(to, priority), lane -> newOutbound(lane, address))
                 .send(frame);
     }
 
@@ -221,22 +221,13 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
         if (from.isPresent() && inbox != null) inbox.received(from.get(), frame);
     }
 
-    private OutboundConnection newOutbound(OutboundKey lane, InetSocketAddress address) {
+    private OutboundConnection newOutbound(PeerAndClass lane, InetSocketAddress address) {
         EventLoop loop =
                 lane.priority == Priority.LIVENESS
                         ? loops.transport().liveness().next()
                         : loops.connections().next();
-        AtomicLong heard =
-                lastHeardNanos.computeIfAbsent(lane.to, _ -> new AtomicLong(System.nanoTime()));
         return new OutboundConnection(
-                loops.transport(),
-                security,
-                loop,
-                address,
-                dropped,
-                heard::get,
-                maxSilence,
-                this::receivedBack);
+                loops.transport(), security, loop, address, dropped, this::receivedBack);
     }
 
     private void answer(NodeId caller, Bytes frame) {
@@ -301,6 +292,8 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
         accepted.remove(connection);
         paused.remove(connection);
         connectionsBySender.remove(connection.sender(), connection);
+        for (Priority priority : Priority.values())
+            inboundOfPeers.remove(new PeerAndClass(connection.sender(), priority), connection);
     }
 
     /// Stops accepting and closes every connection.

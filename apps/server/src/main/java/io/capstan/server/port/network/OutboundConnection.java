@@ -11,9 +11,9 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollSocketChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the frames of one priority class to one peer over one connection. The connection is opened
@@ -36,9 +35,10 @@ final class OutboundConnection {
     private static final long FIRST_PAUSE_MILLIS = 20;
     private static final long LONGEST_PAUSE_MILLIS = 1_000;
 
-    /// After this long without a message from the peer, its connection is replaced by a new one.
-    /// Nodes with common shards send messages ten times a second.
-    static final Duration MAX_SILENCE = Duration.ofSeconds(4);
+    /// Where the system can, it ends a connection whose bytes stay unacknowledged for so long. The
+    /// host notices that sooner, but only once the cluster version lets peers report their
+    /// arrivals.
+    private static final int MAX_UNACKNOWLEDGED_MILLIS = 8_000;
 
     /// After a connection that lasted this long, the next pause is the shortest one again.
     private static final long STABLE_NANOS = 1_000_000_000L;
@@ -62,33 +62,24 @@ final class OutboundConnection {
     private final AtomicBoolean drainRequested = new AtomicBoolean();
 
     private final NameLookup names;
-    private final LongSupplier lastHeardNanos;
-    private final long maxSilenceNanos;
 
     // Used only by the loop:
     private @Nullable Channel channel;
     private boolean connecting;
     private boolean closed;
     private int connectAttempts;
-    private boolean silenceCheckScheduled;
-    private long wroteAtNanos;
     private long connectedAtNanos;
     private long pauseMillis = FIRST_PAUSE_MILLIS;
 
-    /// `returns`: receives the frames that the peer sends back over the connection. `lastHeard`:
-    /// when the peer last sent anything, over any connection.
+    /// `returns`: receives the frames that the peer sends back over the connection.
     OutboundConnection(
             Transport transport,
             PortSecurity security,
             EventLoop loop,
             InetSocketAddress peer,
             AtomicLong dropped,
-            LongSupplier lastHeard,
-            Duration maxSilence,
             ReturnedFrameHandler returns) {
         this.names = transport.names();
-        this.lastHeardNanos = lastHeard;
-        this.maxSilenceNanos = maxSilence.toNanos();
         this.returnedFrames = returns;
         this.peer = peer;
         this.loop = loop;
@@ -105,6 +96,9 @@ final class OutboundConnection {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel made) {
+                                        if (made instanceof EpollSocketChannel socket)
+                                            socket.config()
+                                                    .setTcpUserTimeout(MAX_UNACKNOWLEDGED_MILLIS);
                                         security.connecting(made, peer);
                                         made.pipeline()
                                                 .addLast(
@@ -141,10 +135,7 @@ final class OutboundConnection {
             var _ = open.write(FrameDecoder.toBuffer(take()), open.voidPromise());
             wrote = true;
         }
-        if (!wrote) return;
-        open.flush();
-        wroteAtNanos = System.nanoTime();
-        scheduleSilenceCheck();
+        if (wrote) open.flush();
     }
 
     private Bytes take() {
@@ -177,26 +168,15 @@ final class OutboundConnection {
         bootstrap.connect(next).addListener((ChannelFuture done) -> connected(done));
     }
 
-    /// A partition that drops packets leaves connections open at both ends, and the system resends
-    /// the same bytes at ever longer intervals, for minutes after the partition has ended. So a
-    /// peer that stays silent although this node writes to it gets a new connection.
-    private void scheduleSilenceCheck() {
-        if (silenceCheckScheduled) return;
-        silenceCheckScheduled = true;
-        var _ = loop.schedule(this::checkSilence, maxSilenceNanos / 4, TimeUnit.NANOSECONDS);
-    }
-
-    private void checkSilence() {
-        silenceCheckScheduled = false;
-        Channel open = channel;
-        if (open == null || closed) return;
-        long heard = Math.max(lastHeardNanos.getAsLong(), connectedAtNanos);
-        if (wroteAtNanos - heard <= 0) return;
-        if (System.nanoTime() - heard > maxSilenceNanos) {
-            var _ = open.close();
-        } else {
-            scheduleSilenceCheck();
-        }
+    /// Resets the connection; from any thread. After an orderly close the system would go on
+    /// resending its bytes for minutes, and TLS would first wait to say goodbye.
+    void abort() {
+        loop.execute(() -> {
+            if (channel == null || !channel.isOpen()) return;
+            dropAll();
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            var _ = channel.pipeline().firstContext().close();
+        });
     }
 
     private void connected(ChannelFuture done) {

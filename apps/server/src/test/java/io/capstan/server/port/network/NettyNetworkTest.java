@@ -18,8 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.time.Duration;
+import java.net.SocketException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -110,32 +109,39 @@ class NettyNetworkTest {
 
     /// As after a partition that dropped packets: the old connection looks well at this end.
     @Test
-    void aPeerThatSaysNothingGetsANewConnection() throws IOException {
-        try (var mute = new ServerSocket(0, 8, HERE);
-                var patient =
-                        new NettyNetwork(
-                                loops,
-                                ConnectionLimits.DEFAULT,
-                                new RecordedRefusals(),
-                                PortSecurity.NONE,
-                                Duration.ofMillis(200))) {
-            mute.setSoTimeout(20);
-            patient.setAddress(N2, new InetSocketAddress(HERE, mute.getLocalPort()));
-            int connections = 0;
-            for (int i = 0; i < 1_000 && connections < 2; i++) {
-                patient.send(N2, Priority.DATA, TestFrames.frame(N1, 1));
-                if (accepts(mute)) connections++;
+    void aConnectionThatIsGivenUpIsResetAndReplaced() throws IOException {
+        try (var peer = new ServerSocket(0, 8, HERE)) {
+            peer.setSoTimeout(30_000);
+            one.setAddress(N2, new InetSocketAddress(HERE, peer.getLocalPort()));
+            Bytes frame = TestFrames.frame(N1, 1);
+            one.send(N2, Priority.DATA, frame);
+            try (Socket first = peer.accept()) {
+                assertThat(first.getInputStream().readNBytes(frame.length()))
+                        .isEqualTo(frame.toArray());
+                one.reconnect(N2, Priority.DATA);
+                assertThatThrownBy(first.getInputStream()::read)
+                        .isInstanceOf(SocketException.class);
             }
-            assertThat(connections).isEqualTo(2);
+            one.send(N2, Priority.DATA, frame);
+            try (Socket second = peer.accept()) {
+                assertThat(second.getInputStream().readNBytes(frame.length()))
+                        .isEqualTo(frame.toArray());
+            }
         }
     }
 
-    private static boolean accepts(ServerSocket at) throws IOException {
-        try {
-            var _ = at.accept();
-            return true;
-        } catch (SocketTimeoutException e) {
-            return false;
+    @Test
+    void thePartOfAFrameThatHasArrivedIsKnown() throws IOException, InterruptedException {
+        RecordingInbox kept = new RecordingInbox();
+        int port = two.listen(new InetSocketAddress(HERE, 0), kept);
+        try (var peer = new Socket(HERE, port)) {
+            peer.getOutputStream().write(TestFrames.frame(N1, 1).toArray());
+            peer.getOutputStream().write(TestFrames.frame(N1, 9_000).toArray(), 0, 500);
+            for (int i = 0; i < 1_000 && two.partialFrameBytes(N1, Priority.DATA) == 0; i++) {
+                var _ = kept.frames.poll(10, TimeUnit.MILLISECONDS);
+            }
+            assertThat(two.partialFrameBytes(N1, Priority.DATA)).isEqualTo(500);
+            assertThat(two.partialFrameBytes(N1, Priority.LIVENESS)).isZero();
         }
     }
 
