@@ -9,6 +9,7 @@ import io.capstan.node.host.NodeExcluded;
 import io.capstan.node.host.WakingPort;
 import io.capstan.node.message.ArrivedFrame;
 import io.capstan.server.port.CompletionListener;
+import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.network.FrameInbox;
 import io.capstan.server.port.network.SlowCores;
 import io.capstan.server.telemetry.LatestStatus;
@@ -36,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// pushes back on the senders. A turn takes no more frames than the host has room for. Completions
 /// of disk and store are not bounded here; there are never more of them than operations started.
 ///
-/// If an exception escapes the host, its turns end: [#ended] completes with the exception, and no
-/// request is answered any more.
+/// If the host stops, or an exception escapes it, its turns end: [#ended] completes with the
+/// exception, and no request is answered any more.
 public final class HostLoop implements CompletionListener, FrameInbox {
     /// Bytes of frames that may wait for the host's next turn; above it the network stops reading.
     static final long MAX_WAITING_BYTES = 32L << 20;
@@ -52,7 +53,16 @@ public final class HostLoop implements CompletionListener, FrameInbox {
     /// Decoded requests take several times their bytes. Beyond this, frames wait as they are.
     private static final long MAX_DECODED_BYTES = 2L << 20;
 
-    private record HostTask(CompletableFuture<?> result, Runnable action) {}
+    private record HostTask(CompletableFuture<?> result, Runnable action) {
+        void run() {
+            try {
+                action.run();
+            } catch (RuntimeException failure) {
+                result.completeExceptionally(failure);
+                throw failure;
+            }
+        }
+    }
 
     private record Completion(Kind kind, long ticket) {
         enum Kind {
@@ -127,6 +137,15 @@ public final class HostLoop implements CompletionListener, FrameInbox {
     /// Stops the loop after the current turn.
     public void stop() {
         loop.execute(() -> end(null));
+    }
+
+    /// Ends the loop with a failure that another thread has met.
+    void fail(RuntimeException failure) {
+        try {
+            loop.execute(() -> end(failure));
+        } catch (RejectedExecutionException _) {
+            // The node is closed already.
+        }
     }
 
     /// Runs `question` on the host's thread between two turns. Fails if the loop has ended.
@@ -223,6 +242,7 @@ public final class HostLoop implements CompletionListener, FrameInbox {
                 lastTurnNanos = now;
                 latestStatus.publishAfterTurn(running, now);
                 scheduleIdleCheck(IDLE_AFTER_NANOS);
+                running.failure().ifPresent(why -> end(new PortFailure(why)));
             }
             SlowCores.catchUp();
             // Even if a timer is already due, the loop serves its connections first.
@@ -254,7 +274,7 @@ public final class HostLoop implements CompletionListener, FrameInbox {
                 case SYNC_FAILED -> host.syncFailed(next.ticket);
                 case FLUSHED -> host.flushed(next.ticket);
             }
-        for (HostTask next = tasks.poll(); next != null; next = tasks.poll()) next.action.run();
+        for (HostTask next = tasks.poll(); next != null; next = tasks.poll()) next.run();
         if (readingPaused && waitingBytes.get() <= MAX_WAITING_BYTES / 2) {
             readingPaused = false;
             reader.resumeReading();

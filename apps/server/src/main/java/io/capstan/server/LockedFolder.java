@@ -9,6 +9,7 @@ import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.disk.FileDisk;
 import io.capstan.server.port.store.RocksStore;
+import io.capstan.server.port.store.StoreRepair;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -29,7 +30,9 @@ public final class LockedFolder implements StoppedFolder, AutoCloseable {
     /// Throws a [PortFailure] if this is no data folder, or its node runs.
     public LockedFolder(Path path) {
         this.path = path;
-        if (!Files.isDirectory(path.resolve("log")) || !Files.exists(path.resolve("store/CURRENT")))
+        if (!Files.isDirectory(path.resolve("log"))
+                || !(Files.isDirectory(path.resolve("store"))
+                        || Files.exists(path.resolve("LOCK"))))
             throw new PortFailure(
                     path + " is not the data folder of a node; name what --data was at its start");
         folder = new DataFolder(path);
@@ -44,6 +47,7 @@ public final class LockedFolder implements StoppedFolder, AutoCloseable {
 
     private RocksStore openStore() {
         try {
+            StoreRepair.ifDamaged(folder.store());
             return new RocksStore(folder.store(), completions);
         } catch (RuntimeException failure) {
             disk.close();
@@ -89,6 +93,8 @@ public final class LockedFolder implements StoppedFolder, AutoCloseable {
     }
 
     private void await() {
+        if (CompletableFuture.anyOf(completions.of(ticket), store.failure()).join()
+                instanceof RuntimeException failure) throw failure;
         if (!completions.of(ticket).join() || completions.hasFailed)
             throw new PortFailure(
                     "the disk of "

@@ -40,6 +40,8 @@ import io.capstan.server.port.network.Transport;
 import io.capstan.server.port.store.BackgroundPriorities;
 import io.capstan.server.port.store.BufferedStore;
 import io.capstan.server.port.store.RocksStore;
+import io.capstan.server.port.store.StoreRepair;
+import io.capstan.server.port.store.StoreScrub;
 import io.capstan.server.postgres.ClusterSessions;
 import io.capstan.server.postgres.NodeSessions;
 import io.capstan.server.secret.NodeSecrets;
@@ -95,6 +97,8 @@ public final class NodeRunner implements AutoCloseable {
     private final NodeSecrets secrets;
     private final NodeSessions openSessions;
     private final NodeServices services;
+    private final StoreScrub scrub;
+    private boolean isServing;
 
     /// Starts the node. When this returns, the node belongs to a cluster, has recovered and
     /// listens. It may wait for other founding nodes. Throws a [io.capstan.server.port.PortFailure]
@@ -163,6 +167,8 @@ public final class NodeRunner implements AutoCloseable {
             BootstrapRunner bootstrapRunner = new BootstrapRunner();
             FrameInboxSwitch inbox = new FrameInboxSwitch(bootstrapRunner);
             folder = resources.add(new DataFolder(settings.data()));
+            // Before any port opens, so that clients go to other nodes meanwhile.
+            StoreRepair.ifSuspect(folder.store());
             sockets.listen(settings.listen(), inbox);
             FileDisk files = resources.add(new FileDisk(folder.log(), inbox, telemetry::synced));
             Disk disk = settings.loseUnsyncedWrites() ? new UnsyncedLossDisk(files) : files;
@@ -176,6 +182,8 @@ public final class NodeRunner implements AutoCloseable {
             RocksStore rocks =
                     resources.add(
                             new RocksStore(folder.store(), settings.blockCacheBytes(), inbox));
+            var _ = rocks.failure().thenAccept(loop::fail);
+            scrub = resources.add(new StoreScrub(rocks, this::isRefilled));
             BufferedStore store = buffered(rocks);
             links = new FaultyNetwork(network, loops, settings.host().address());
             Readers readers =
@@ -199,6 +207,7 @@ public final class NodeRunner implements AutoCloseable {
             NodeMetrics metrics = telemetry.metrics();
             metrics.registerCounter(
                     NodeMetrics.ExternalCounter.FRAMES_DROPPED, sockets, NettyNetwork::dropped);
+            metrics.registerScrub(scrub);
             metrics.registerInboxBytes(loop, HostLoop::waitingBytes);
             metrics.registerConnections("native", sockets, NettyNetwork::connections);
             HostObserver observer =
@@ -286,10 +295,29 @@ public final class NodeRunner implements AutoCloseable {
             }
             LockSupport.parkNanos(this, POLL_NANOS);
         }
+        serve();
+    }
+
+    private synchronized void serve() {
+        if (loop.ended().isDone()) {
+            ended().join();
+            throw new CancellationException("the node has stopped");
+        }
+        if (isServing) return;
+        isServing = true;
+        scrub.start();
         folder.markAsOriginal();
         services.start(loops);
         admin.markStarted();
         telemetry.logReady();
+    }
+
+    private boolean isRefilled() {
+        return loop.query(host, Host::isRefilled).exceptionally(_ -> false).join();
+    }
+
+    public StoreScrub scrub() {
+        return scrub;
     }
 
     private void tablesChanged(Collection<TableEntry> tables) {
@@ -450,7 +478,7 @@ public final class NodeRunner implements AutoCloseable {
         resources.closeExcept(List.of(admin, telemetry));
     }
 
-    private void stopLoop() {
+    private synchronized void stopLoop() {
         services.drain();
         if (!loop.ended().isDone()) loop.stop();
         loop.ended().exceptionally(_ -> null).join();

@@ -1,20 +1,27 @@
 package io.capstan.server;
 
+import io.capstan.kernel.port.KvStore;
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.server.admin.ConsoleHandler;
+import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.network.FaultyNetwork;
+import io.capstan.server.port.store.StoreReopenRequired;
 import io.capstan.serving.cluster.GatewayKind;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// A node that can be paused, stopped and started again within its process, as the fault lab does.
-/// Its owner does not notice this: [#ended] completes only when the node is closed or fails.
+/// Its owner does not notice this: [#ended] completes only when the node is closed or fails. It
+/// also starts again by itself if its store must be repaired or opened again.
 ///
 /// A stopped node keeps its admin port, where it learns that it should start again.
 public final class RestartableNode implements AutoCloseable {
@@ -31,6 +38,15 @@ public final class RestartableNode implements AutoCloseable {
     public record ClientPorts(
             InetSocketAddress sql, SortedMap<GatewayKind, InetSocketAddress> gateways) {}
 
+    /// How long an excluded node still tells its clients to use other nodes, and saves why it ends.
+    public static final Duration EXCLUDED_LINGER = Duration.ofSeconds(1);
+
+    /// A node whose store is damaged more often than this within [#REPAIR_WINDOW] fails.
+    private static final int MAX_REPAIRS = 5;
+
+    private static final Duration REPAIR_WINDOW = Duration.ofMinutes(10);
+
+    private final List<Long> repairsNanos = new ArrayList<>();
     private final Supplier<NodeRunner> launcher;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<NodeExcluded> excluded = new CompletableFuture<>();
@@ -47,8 +63,50 @@ public final class RestartableNode implements AutoCloseable {
     /// Launches the node. Call [#awaitReady] next.
     public RestartableNode(Supplier<NodeRunner> launcher) {
         this.launcher = launcher;
-        runner = launcher.get();
+        runner = launch();
         watch(runner);
+    }
+
+    private NodeRunner launch() {
+        while (true) {
+            try {
+                return launcher.get();
+            } catch (KvStore.Damaged damage) {
+                admitRepair(damage);
+            }
+        }
+    }
+
+    private void admitRepair(KvStore.Damaged damage) {
+        long now = System.nanoTime();
+        repairsNanos.removeIf(earlier -> now - earlier > REPAIR_WINDOW.toNanos());
+        if (repairsNanos.size() == MAX_REPAIRS)
+            throw new PortFailure(
+                    damage.getMessage()
+                            + ". "
+                            + MAX_REPAIRS
+                            + " repairs have not helped: move the data folder to a sound disk, or use capstan node replace",
+                    damage);
+        repairsNanos.add(now);
+        System.getLogger("capstan.store")
+                .log(
+                        System.Logger.Level.ERROR,
+                        "{0}; the node closes its ports, repairs the store and goes on",
+                        damage.getMessage());
+    }
+
+    private static boolean needsRestart(Throwable failure) {
+        return failure.getCause() instanceof KvStore.Damaged
+                || failure.getCause() instanceof StoreReopenRequired;
+    }
+
+    private synchronized void restartAfter(NodeRunner failed, Throwable failure) {
+        if (!runner.equals(failed) || state == State.STOPPED || ended.isDone()) return;
+        readyRunner = Optional.empty();
+        endIfFails(() -> {
+            if (failure.getCause() instanceof KvStore.Damaged damage) admitRepair(damage);
+            restart();
+        });
     }
 
     private void watch(NodeRunner launched) {
@@ -56,7 +114,11 @@ public final class RestartableNode implements AutoCloseable {
         var _ =
                 launched.ended()
                         .exceptionally(failure -> {
-                            ended.completeExceptionally(failure);
+                            if (needsRestart(failure))
+                                Thread.ofPlatform()
+                                        .name("capstan-restart")
+                                        .start(() -> restartAfter(launched, failure));
+                            else ended.completeExceptionally(failure);
                             return null;
                         });
     }
@@ -72,6 +134,11 @@ public final class RestartableNode implements AutoCloseable {
             readyRunner = Optional.of(starting);
         } catch (CancellationException loopHasEnded) {
             if (!stoppedRunner.equals(Optional.of(starting))) throw loopHasEnded;
+        } catch (CompletionException failure) {
+            if (!needsRestart(failure)) throw failure;
+            restartAfter(starting, failure);
+            if (ended.isDone()) ended.join();
+            else if (!runner.equals(starting)) awaitReady();
         }
     }
 
@@ -137,10 +204,20 @@ public final class RestartableNode implements AutoCloseable {
         }
     }
 
+    /// Closes all ports but the admin port, for a node that can never serve again in a process that
+    /// goes on.
+    public synchronized void retire() {
+        if (state == State.STOPPED || stoppedRunner.equals(Optional.of(runner))) return;
+        resumed.complete(null);
+        state = State.STOPPED;
+        stoppedRunner = Optional.of(runner);
+        runner.closeExceptAdminPort();
+    }
+
     private void restart() {
         endIfFails(() -> {
             runner.close();
-            runner = launcher.get();
+            runner = launch();
             setLinkRules(linkRules);
             console.ifPresent(this::mountConsole);
             watch(runner);
@@ -151,7 +228,7 @@ public final class RestartableNode implements AutoCloseable {
     private void endIfFails(Runnable step) {
         try {
             step.run();
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
             ended.completeExceptionally(failure);
         }
     }

@@ -3,6 +3,7 @@ package io.capstan.cli.recover;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
 import io.capstan.core.Bytes;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.node.recovery.Recovery;
 import io.capstan.node.recovery.RecoveryException;
 import io.capstan.server.LockedFolder;
@@ -91,6 +92,8 @@ public final class RecoverCommand implements Callable<Integer> {
             return cancel ? cancel(folders.getFirst()) : recover(folders);
         } catch (RecoveryException | PortFailure e) {
             return fail(ExitCode.FAILED, String.valueOf(e.getMessage()));
+        } catch (KvStore.Damaged e) {
+            return fail(ExitCode.FAILED, e.getMessage() + "; repeat the command, which repairs it");
         } finally {
             folders.forEach(LockedFolder::close);
         }

@@ -22,11 +22,9 @@ import io.capstan.server.config.ConsoleSettings;
 import io.capstan.server.config.NodeSettingsFactory;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.network.Transport;
-import io.capstan.server.port.store.StoreReopenRequired;
 import io.capstan.server.telemetry.AsyncLogHandler;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -65,8 +64,6 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 stopped by a signal, 1 failed or removed, 64 wrong usage."
         })
 public final class StartCommand implements Callable<Integer> {
-    /// How long an excluded node still tells its clients to use other nodes, and saves why it ends.
-    private static final Duration EXCLUDED_LINGER = Duration.ofSeconds(1);
 
     private final Terminal terminal;
     private @Nullable ConfigFlags flags;
@@ -145,29 +142,31 @@ public final class StartCommand implements Callable<Integer> {
             AsyncLogHandler.install(settings.logFormat(), settings.host().name());
             Transport transport = new Transport();
             Optional<Path> certificates = NodeSettingsFactory.certificates(configuration);
+            // The operator has not seen what a later start in this process finds.
+            var trusts = new AtomicBoolean(trustData);
             Supplier<NodeRunner> launcher =
                     () -> {
                         NodeRunner runner =
                                 NodeRunner.launch(
                                         settings,
                                         transport,
-                                        trustData,
+                                        trusts.get(),
                                         certificates,
                                         NodeSettingsFactory.keyFile(configuration));
                         NodeSettingsFactory.logCollector(configuration)
                                 .ifPresent(runner.telemetry()::exportLogTo);
+                        runner.scrub()
+                                .setRate(NodeSettingsFactory.scrubBytesPerSecond(configuration));
                         runner.diagnostics()
                                 .showSettings(NodeSettingsFactory.withoutSecrets(configuration));
                         return runner;
                     };
             ConsoleSettings console = ConsoleSettings.of(configuration);
             RestartableNode node = start(launcher, console, shutdown);
-            printReady(settings, node.runner());
+            trusts.set(false);
+            printReady(settings, node.ports().orElseThrow());
             ProgramClasses.loadInBackground();
-            while (mustRestart(node, shutdown)) {
-                node.close();
-                node = start(launcher, console, shutdown);
-            }
+            awaitEnd(node, shutdown);
             return ExitCode.OK;
         } catch (CompletionException failure) {
             heap.exitIfOutOfMemory(failure);
@@ -192,23 +191,16 @@ public final class StartCommand implements Callable<Integer> {
         return node;
     }
 
-    /// Waits until the node ends. Returns whether it must be started again in this process.
-    private static boolean mustRestart(RestartableNode node, Shutdown shutdown) {
-        try {
-            CompletableFuture.anyOf(node.ended(), node.excluded()).join();
-            if (node.excluded().isDone()) {
-                LockSupport.parkNanos(EXCLUDED_LINGER.toNanos());
-                throw node.excluded().join();
-            }
-            shutdown.await();
-            return false;
-        } catch (CompletionException failure) {
-            if (!(failure.getCause() instanceof StoreReopenRequired)) throw failure;
-            return true;
+    private static void awaitEnd(RestartableNode node, Shutdown shutdown) {
+        CompletableFuture.anyOf(node.ended(), node.excluded()).join();
+        if (node.excluded().isDone()) {
+            LockSupport.parkNanos(RestartableNode.EXCLUDED_LINGER.toNanos());
+            throw node.excluded().join();
         }
+        shutdown.await();
     }
 
-    private void printReady(NodeSettings settings, NodeRunner node) {
+    private void printReady(NodeSettings settings, RestartableNode.ClientPorts ports) {
         terminal.out()
                 .println(
                         "ready name="
@@ -219,7 +211,7 @@ public final class StartCommand implements Callable<Integer> {
                                 + addressText(settings.admin())
                                 + " pid="
                                 + ProcessHandle.current().pid()
-                                + node.gatewayAddresses().entrySet().stream()
+                                + ports.gateways().entrySet().stream()
                                         .map(port ->
                                                 " "
                                                         + port.getKey().word()
@@ -227,7 +219,7 @@ public final class StartCommand implements Callable<Integer> {
                                                         + Addresses.print(port.getValue()))
                                         .collect(Collectors.joining())
                                 + " sql="
-                                + Addresses.print(node.sqlAddress()));
+                                + Addresses.print(ports.sql()));
         terminal.out().flush();
     }
 

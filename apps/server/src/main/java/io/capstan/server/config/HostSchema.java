@@ -5,6 +5,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
+import io.capstan.server.port.store.StoreScrub;
 import io.capstan.storage.log.LogOptions;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -122,6 +123,13 @@ final class HostSchema {
                     "The free disk space below which the node refuses writes, but not deletions; on"
                             + " a small disk at most a tenth of it.");
 
+    static final Setting<Long> SCRUB_RATE =
+            Setting.of(
+                    "storage.scrub_rate",
+                    RangeType.size(0, 64 * GIB),
+                    StoreScrub.DEFAULT_BYTES_PER_SECOND,
+                    "How much of the store the scrub verifies per second; 0 switches it off.");
+
     static final Setting<Long> ROW_CACHE =
             Setting.of(
                     "storage.row_cache",
@@ -181,6 +189,7 @@ final class HostSchema {
                     MOVE_SIZE,
                     FLUSH_AFTER,
                     KEEP_FREE,
+                    SCRUB_RATE,
                     ROW_CACHE,
                     BLOCK_CACHE,
                     MEMORY_TABLES,

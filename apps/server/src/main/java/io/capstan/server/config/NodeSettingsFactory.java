@@ -230,4 +230,8 @@ public final class NodeSettingsFactory {
     private static long roundUpToMillis(Duration error) {
         return error.plusNanos(NANOS_BELOW_A_MILLI).toMillis();
     }
+
+    public static long scrubBytesPerSecond(Configuration configuration) {
+        return configuration.of(HostSchema.SCRUB_RATE);
+    }
 }

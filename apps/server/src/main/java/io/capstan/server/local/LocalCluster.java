@@ -35,6 +35,9 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /// A whole cluster in one process on loopback, with real sockets and files, and one subfolder per
@@ -84,6 +87,8 @@ public final class LocalCluster implements AutoCloseable {
 
     private final Transport transport = new Transport();
     private final Map<NodeId, RestartableNode> nodes = new LinkedHashMap<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final AtomicInteger working = new AtomicInteger();
     private final InitialCluster initialCluster;
     private final Optional<Path> certificates;
     private final LocalRegions regions;
@@ -121,10 +126,44 @@ public final class LocalCluster implements AutoCloseable {
                 node.setLastingLinkRules(regions.delaysFrom(entries().indexOf(entry), entries()));
                 unlessRemoved(entry, node::awaitReady);
             }
+            nodes().forEach(this::watch);
         } catch (Throwable failure) {
             close();
             throw failure;
         }
+    }
+
+    /// A node that was removed, or whose disk has failed, closes its ports as if its process had
+    /// ended. Any other failure, such as a full heap, may concern all nodes.
+    private void watch(RestartableNode node) {
+        working.incrementAndGet();
+        Executor soon =
+                CompletableFuture.delayedExecutor(
+                        RestartableNode.EXCLUDED_LINGER.toMillis(), TimeUnit.MILLISECONDS);
+        var _ =
+                node.excluded()
+                        .thenRunAsync(
+                                () -> {
+                                    working.decrementAndGet();
+                                    node.retire();
+                                },
+                                soon);
+        var _ =
+                node.ended()
+                        .whenCompleteAsync((_, failure) -> {
+                            if (failure == null) ended.complete(null);
+                            else if (failure.getCause() instanceof PortFailure cause
+                                    && working.decrementAndGet() > 0) {
+                                System.getLogger("capstan.node")
+                                        .log(
+                                                System.Logger.Level.ERROR,
+                                                "{0} has failed, and the other nodes go on: {1}",
+                                                node.runner().settings().host().name(),
+                                                cause.getMessage());
+                                node.retire();
+                            } else if (!node.excluded().isDone())
+                                ended.completeExceptionally(failure);
+                        });
     }
 
     /// The cluster starts without the nodes that were removed from it.
@@ -252,13 +291,9 @@ public final class LocalCluster implements AutoCloseable {
         if (running != null) running.close();
     }
 
-    /// Completes when any node's loop has ended, exceptionally if it failed.
+    /// Completes when a node is closed, and exceptionally when the cluster cannot go on.
     public CompletableFuture<Void> ended() {
-        return CompletableFuture.anyOf(
-                        nodes.values().stream()
-                                .map(RestartableNode::ended)
-                                .toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> null);
+        return ended.copy();
     }
 
     @Override

@@ -314,6 +314,26 @@ enum Metric {
             "capstan.storage.unflushed",
             "capstan_storage_unflushed_bytes",
             "bytes written to the store but not flushed yet; the log still holds them"),
+    SCRUBBED(
+            Kind.COUNTER,
+            "capstan.storage.scrubbed.bytes",
+            "capstan_storage_scrubbed_bytes_total",
+            "bytes of the store whose checksums the scrub has verified"),
+    LAST_SCRUB(
+            Kind.GAUGE,
+            "capstan.storage.last.scrub.timestamp.seconds",
+            "capstan_storage_last_scrub_timestamp_seconds",
+            "when the scrub last finished a pass over the store; 0 if never"),
+    LAST_DAMAGE(
+            Kind.GAUGE,
+            "capstan.storage.last.damage.timestamp.seconds",
+            "capstan_storage_last_damage_timestamp_seconds",
+            "when the node last repaired its store; 0 if never"),
+    AWAITED_REFILLS(
+            Kind.GAUGE,
+            "capstan.storage.awaited.refills",
+            "capstan_storage_awaited_refills",
+            "replicas on this node that have lost data and are not refilled yet"),
     DISK_FREE(
             Kind.GAUGE,
             "capstan.disk.free",

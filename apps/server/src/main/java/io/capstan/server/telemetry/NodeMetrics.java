@@ -10,6 +10,7 @@ import io.capstan.node.host.NodeStatus;
 import io.capstan.node.replica.MemoryUsage;
 import io.capstan.saga.engine.SagaCounts;
 import io.capstan.server.port.network.RefusalReason;
+import io.capstan.server.port.store.StoreScrub;
 import io.capstan.serving.node.GatewayHost;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -245,6 +246,21 @@ public final class NodeMetrics implements AutoCloseable {
                 .register(registry);
     }
 
+    public void registerScrub(StoreScrub scrub) {
+        registerCounter(ExternalCounter.SCRUBBED, scrub, StoreScrub::checkedBytes);
+        Map.<Metric, Supplier<Number>>of(
+                        Metric.LAST_SCRUB,
+                        scrub::passedAtSeconds,
+                        Metric.LAST_DAMAGE,
+                        scrub::repairedAtSeconds,
+                        Metric.AWAITED_REFILLS,
+                        () -> read(latestStatus, HostMetrics::awaitedRefills))
+                .forEach((metric, value) ->
+                        Gauge.builder(metric.key(), value)
+                                .description(metric.doc())
+                                .register(registry));
+    }
+
     /// Exports the bytes that wait for the host and within it.
     public <T> void registerInboxBytes(T owner, ToLongFunction<T> before) {
         Gauge.builder(
@@ -321,6 +337,7 @@ public final class NodeMetrics implements AutoCloseable {
     /// Counters that other objects keep.
     public enum ExternalCounter {
         FRAMES_DROPPED(Metric.FRAMES_DROPPED),
+        SCRUBBED(Metric.SCRUBBED),
         TRACE_SIGHTINGS(Metric.TRACE_SIGHTINGS),
         TRACE_EXPORTED(Metric.TRACE_EXPORTED),
         TRACE_DROPPED(Metric.TRACE_DROPPED),

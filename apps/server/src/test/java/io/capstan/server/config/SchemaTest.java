@@ -114,6 +114,7 @@ class SchemaTest {
                 ConsoleSettings.of(given),
                 NodeSettingsFactory.certificates(given),
                 NodeSettingsFactory.keyFile(given),
+                NodeSettingsFactory.scrubBytesPerSecond(given),
                 NodeSettingsFactory.logCollector(given));
     }
 

@@ -186,7 +186,8 @@ class NodeMetricsTest {
                         23,
                         MemoryUsage.NONE,
                         new TimeInterval(0, 500),
-                        40));
+                        40,
+                        0));
     }
 
     /// Each table has one replica: the higher its id, the larger and the less busy it is.

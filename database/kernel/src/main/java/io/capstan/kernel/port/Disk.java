@@ -2,6 +2,7 @@ package io.capstan.kernel.port;
 
 import io.capstan.core.Bytes;
 import java.util.List;
+import java.util.Optional;
 
 /// Files in the node's data folder, addressed by plain name. Written data is durable only once a
 /// [#sync] that began afterwards has completed; a crash may keep any part of the rest. File
@@ -26,6 +27,11 @@ public interface Disk {
 
     default Space space() {
         return Space.UNLIMITED;
+    }
+
+    /// The system's error for the first write or sync that has failed.
+    default Optional<String> failure() {
+        return Optional.empty();
     }
 
     /// The names of all files, ascending.

@@ -71,6 +71,17 @@ public interface KvStore {
         }
     }
 
+    /// Thrown by any read or write that meets data which the device has changed or lost. It ends
+    /// the host, whose turn may be half done. The store's owner learns of it also if the caller
+    /// catches it, repairs the store, and starts another host.
+    final class Damaged extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        public Damaged(String what) {
+            super("the store is damaged: " + what, null, false, false);
+        }
+    }
+
     View latest();
 
     /// Like [#latest], but `get` and `next` may throw [NotInMemory]. After an ordinary read of the

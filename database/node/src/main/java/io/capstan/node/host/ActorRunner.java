@@ -62,7 +62,7 @@ final class ActorRunner implements HostPart {
     /// Writes the records of the stepped actors to the log, and then carries out the rest.
     void carryOut(CurrentTime now) {
         if (!outboxes.persist(stepped, now.monotonicNanos())) {
-            lifecycle.stop("the disk of the log failed");
+            lifecycle.stopForDisk("a write to the log");
             return;
         }
         outboxes.sendDurable();

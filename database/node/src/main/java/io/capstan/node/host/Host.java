@@ -220,6 +220,12 @@ public final class Host {
         return lifecycle.exclusion();
     }
 
+    /// Why this host can never serve again. Its owner must then close all ports, so that clients go
+    /// to other nodes.
+    public Optional<String> failure() {
+        return lifecycle.failure();
+    }
+
     /// What the node waits for before it serves; empty once it does.
     public Optional<String> waitsFor() {
         return lifecycle.waitsFor();
@@ -265,6 +271,11 @@ public final class Host {
     /// What the balancer sees and intends; empty while it asks the nodes. Call it between turns.
     public Optional<BalanceReport> balance() {
         return balance.get();
+    }
+
+    /// Whether no replica here waits for a refill; call it between turns.
+    public boolean isRefilled() {
+        return status.replicas().awaitedRefills() == 0;
     }
 
     /// The host's metrics; call it between turns.

@@ -12,6 +12,7 @@ import io.capstan.node.replica.MemoryUsage;
 /// - `waitingRequests`: requests that wait at local replicas.
 /// - `logBytes`, `logSegments`: the size of the node's log on disk.
 /// - `unflushedBytes`: written into the store and not yet durable there.
+/// - `awaitedRefills`: shards whose replica here has lost data, and is not refilled yet.
 /// - `wall`: the interval that contains the true time, according to the node's clock.
 /// - `clockBehindMillis`: how far that clock was at least behind another node's, since the metrics
 ///   before these.
@@ -31,4 +32,5 @@ public record HostMetrics(
         long rowCacheBytes,
         MemoryUsage memoryTables,
         TimeInterval wall,
-        long clockBehindMillis) {}
+        long clockBehindMillis,
+        long awaitedRefills) {}

@@ -138,7 +138,13 @@ final class HostWiring {
                         observer);
         lifecycle =
                 new Lifecycle(
-                        base.self, options.name(), base.catalog, handshakes, storage.log, observer);
+                        base.self,
+                        options.name(),
+                        base.catalog,
+                        handshakes,
+                        storage.log,
+                        ports.disk(),
+                        observer);
         versionSync = new VersionSync(storage.versions, dispatch.actors, lifecycle);
         snapshotInstalls = new SnapshotInstalls(storage.snapshots, storage.memory, dispatch.events);
         inputs =

@@ -4,6 +4,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.port.Disk;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.RemovedNodeNotice;
@@ -15,7 +16,8 @@ import java.util.Optional;
 /// Whether a node may work. It waits until its identity is durable, starts by handshakes with its
 /// peers, and then serves. Either of two things ends that for good:
 ///
-/// - It is *stopped*, because its disk failed or its program is too old. It does nothing more.
+/// - It is *stopped*, because its disk failed or its program is too old. It does nothing more, and
+///   its owner ends the process with the [#failure].
 /// - It is *excluded*, because it was removed or runs twice. It only refuses clients.
 final class Lifecycle {
     private final NodeId self;
@@ -23,6 +25,7 @@ final class Lifecycle {
     private final Catalog catalog;
     private final Handshakes handshakes;
     private final LogWriter log;
+    private final Disk disk;
     private final HostObserver observer;
     private boolean identityDurable;
     private long failedSync;
@@ -35,12 +38,14 @@ final class Lifecycle {
             Catalog catalog,
             Handshakes handshakes,
             LogWriter log,
+            Disk disk,
             HostObserver observer) {
         this.self = self;
         this.name = name;
         this.catalog = catalog;
         this.handshakes = handshakes;
         this.log = log;
+        this.disk = disk;
         this.observer = observer;
     }
 
@@ -73,7 +78,20 @@ final class Lifecycle {
     }
 
     void stopIfSyncFailed() {
-        if (failedSync != 0) stop("sync " + failedSync + " failed; what the disk holds is unknown");
+        if (isAboutToStop()) stopForDisk("a sync");
+    }
+
+    void stopForDisk(String operation) {
+        stop(
+                operation
+                        + " failed"
+                        + disk.failure().map(error -> " (" + error + ")").orElse("")
+                        + ", so what the disk holds is unknown. Repair the disk and start the node again, or use capstan node replace");
+    }
+
+    /// Why the node is stopped; empty if it is not, or only excluded.
+    Optional<String> failure() {
+        return hasStopped() && !isExcluded() ? Optional.of(stopReason) : Optional.empty();
     }
 
     void stop(String why) {

@@ -38,6 +38,7 @@ record MetricsBuilder(
                 rows.bytes(),
                 replicas.memory().usage(),
                 clock.wall(),
-                clock.takeBehindMillis());
+                clock.takeBehindMillis(),
+                replicas.awaitedRefills());
     }
 }

@@ -21,6 +21,7 @@ import io.capstan.node.control.ReplicaReplacer;
 import io.capstan.node.replica.PendingReplicas.StoredReplica;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.log.ReplicaLog;
+import io.capstan.storage.shard.KeptState;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.StateGenerations;
 import java.util.ArrayList;
@@ -142,7 +143,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     public void recover() {
         for (ReplicaLog known : List.copyOf(log.replicas())) {
             if (known.isClosed() || open.containsKey(known.shard())) continue;
-            recover(known.shard(), known.replica());
+            if (!rebuildsFromLog(known)) recover(known.shard(), known.replica());
         }
         for (ShardDescriptor row : catalog.shards()) {
             Optional<ReplicaId> owner = StateGenerations.owner(kv.latest(), row.shard());
@@ -153,6 +154,55 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
 
         for (ShardId shard : StateGenerations.shardsWithKeys(kv.latest()))
             if (!isOccupied(shard) && lost.of(shard) == null) recoverUnlisted(shard);
+        for (KeptState state : closedReplicas.kept())
+            if (!state.replica().equals(ReplicaId.NONE)
+                    && !isOccupied(state.shard())
+                    && lost.of(state.shard()) == null
+                    && log.replica(state.shard(), state.replica()).isEmpty())
+                recover(state.shard(), state.replica());
+    }
+
+    /// A replica that has lost its state needs no other while its log has all entries since the
+    /// shard's creation. It is then like one whose store had not been flushed before a crash.
+    private boolean rebuildsFromLog(ReplicaLog known) {
+        Optional<ShardDescriptor> first =
+                catalog.shard(known.shard()).filter(row -> beginsWith(row, known, catalog));
+        if (first.isEmpty()
+                || isUnusable(known.shard(), known.replica())
+                || StateGenerations.owner(kv.latest(), known.shard()).isPresent()) return false;
+        pending.create(first.get(), known.replica());
+        return true;
+    }
+
+    /// Whether an empty state with this descriptor, and the log, give the replica's state.
+    public static boolean beginsWith(ShardDescriptor row, ReplicaLog log, Catalog catalog) {
+        return row.epoch() == 1
+                && row.configuration().contains(log.replica())
+                && log.previousIndex() == 0
+                && log.corruption().isEmpty()
+                && log.configurationsAfter(0).isEmpty()
+                && catalog.policyChange(row.table()).isEmpty();
+    }
+
+    /// The shards whose replica here has lost data, and whose refill is not complete.
+    public int awaitedRefills() {
+        SortedSet<ShardId> shards = lost.shards();
+        closedReplicas.kept().forEach(state -> shards.add(state.shard()));
+        return shards.size();
+    }
+
+    /// A group makes a new replica a voter only once it has caught up, so the catalog proves the
+    /// refill.
+    private boolean isRefilled(KeptState state) {
+        ShardDescriptor row = catalog.shard(state.shard()).orElse(null);
+        if (row == null) return catalog.isDroppedOrMerged(state.shard());
+        ReplicaSlot<?> slot = running(state.shard());
+        return row.epoch() >= state.creationEpoch()
+                && !row.configuration().isJoint()
+                && row.members().stream()
+                        .filter(member -> member.node().equals(self))
+                        .allMatch(
+                                member -> slot != null && slot.replica().equals(member.replica()));
     }
 
     /// Neither the log nor the catalog may know the right half of a split yet. And a replica that
@@ -160,7 +210,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     private void recoverUnlisted(ShardId shard) {
         ReplicaId owner = StateGenerations.owner(kv.latest(), shard).orElse(null);
         if (owner == null) snapshots.scheduleCleanup(shard);
-        else if (isClosed(shard, owner)) closedReplicas.add(shard, owner);
+        else if (isClosed(shard, owner)) closedReplicas.add(shard, owner, true);
         else
             ShardStore.open(kv, shard, owner, rows.of(shard))
                     .filter(Replicas::hasChangedBounds)
@@ -217,8 +267,13 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         try {
             if (outdated.contains(shard, replica))
                 throw new CorruptRecord(OutdatedReplicas.reason(shard, replica));
-            Invariant.check(
-                    store.isPresent(), "%s/%s has a log and no state in the store", shard, replica);
+            if (store.isEmpty())
+                throw new CorruptRecord(
+                        "the state of "
+                                + shard
+                                + "/"
+                                + replica
+                                + " in the store is damaged or missing");
             Optional<ReplicaSlot<?>> slot = pending.open(store.orElseThrow());
             slot.ifPresent(its -> open.put(shard, its));
             return slot;
@@ -243,6 +298,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
                 if (member.node().equals(self)) createReplica(row, member.replica());
             sendDescriptor(row);
         }
+        if (!closedReplicas.deleteKept(this::isRefilled)) catalogChangesSeen = -1;
         return closed;
     }
 
@@ -291,7 +347,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         slot.close();
         storeWriter.forget(slot);
         logWriter.close(slot.shard(), slot.replica());
-        closedReplicas.add(slot.shard(), slot.replica());
+        closedReplicas.add(slot.shard(), slot.replica(), lost.has(slot.shard(), slot.replica()));
         snapshots.forget(slot);
         pending.checkAgain();
     }
@@ -347,7 +403,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
             close(slot);
         } else if (!isClosed(shard, former)) {
             logWriter.close(shard, former);
-            closedReplicas.add(shard, former);
+            closedReplicas.add(shard, former, true);
         }
     }
 

@@ -4,7 +4,11 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Records which state generations use a section that several may share ([StateLayout]). Whoever
@@ -81,5 +85,19 @@ final class SectionClaims {
             if (change instanceof KvBatch.Change.Delete delete) keys.remove(delete.key());
         }
         return keys;
+    }
+
+    /// The claimed sections of the whole store, by their users.
+    static SortedMap<Bytes, List<Bytes>> byUser(KvStore.View view) {
+        SortedMap<Bytes, List<Bytes>> sections = new TreeMap<>();
+        for (ShardId shard : StateGenerations.shardsWithKeys(view)) {
+            Bytes prefix = Bytes.ofLong(shard.value());
+            for (Bytes claim : keysAfter(new KvBatch(), view, claimsUnder(prefix))) {
+                int user = claim.length() - StoreKeys.SPACE;
+                sections.computeIfAbsent(claim.slice(user, claim.length()), _ -> new ArrayList<>())
+                        .add(prefix.concat(claim.slice(StoreKeys.PREFIX, user)));
+            }
+        }
+        return sections;
     }
 }

@@ -15,7 +15,7 @@ import java.util.Optional;
 /// it atomically, and the old generation is deleted afterwards.
 ///
 /// Invariant: a generation that the pointer does not name is being filled by a snapshot, is marked
-/// for deletion by a row, or has no rows but those that other states have claimed
+/// for deletion by a row, is a [KeptState], or has no rows but those that other states have claimed
 /// ([SectionClaims]).
 public final class StateGenerations {
     private StateGenerations() {}
@@ -104,13 +104,15 @@ public final class StateGenerations {
         Bytes marks = StoreKeys.section(shard, StoreKeys.NO_GENERATION, StoreKeys.OBSOLETE);
         try (KvStore.Cursor mark = view.scan(marks, marks.prefixEnd())) {
             if (!mark.next()) return false;
-            delete(StateLayout.of(view, shard, mark.key().longAt(StoreKeys.PREFIX)), view, batch);
+            long generation = mark.key().longAt(StoreKeys.PREFIX);
+            if (view.get(KeptState.key(shard, generation)).isEmpty())
+                delete(StateLayout.of(view, shard, generation), view, batch);
             batch.delete(mark.key());
             return true;
         }
     }
 
-    private static void delete(StateLayout layout, KvStore.View view, KvBatch batch) {
+    static void delete(StateLayout layout, KvStore.View view, KvBatch batch) {
         Bytes own = layout.ownSpace();
         if (view.get(layout.section(StoreKeys.LAYOUT)).isPresent()) {
             KeyRange range = StoredDescriptor.of(view, layout).range();
@@ -122,7 +124,7 @@ public final class StateGenerations {
         SectionClaims.deleteUnclaimed(own, view, batch);
     }
 
-    private static Bytes pointerKey(ShardId shard) {
+    static Bytes pointerKey(ShardId shard) {
         return StoreKeys.section(shard, StoreKeys.NO_GENERATION, StoreKeys.POINTER);
     }
 }

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 /// | `i` | 0 | | progress of a snapshot being installed |
 /// | `o` | 0 | generation | empty: this generation is being deleted |
 /// | `s` | 0 | generation and section, user's space | empty: a claim ([SectionClaims]) |
+/// | `b` | 0 | generation | a [KeptState] |
 /// | `a` | n | | applied: index, term, stamp, history |
 /// | `c` | n | time, first routing key | a [ClearedRange] |
 /// | `d` | n | | descriptor |
@@ -48,6 +49,7 @@ final class StoreKeys {
     static final byte INSTALL = 'i';
     static final byte OBSOLETE = 'o';
     static final byte CLAIMS = 's';
+    static final byte KEPT = 'b';
     static final byte FROZEN = 'f';
     static final byte LAYOUT = 'l';
     static final byte APPLIED = 'a';

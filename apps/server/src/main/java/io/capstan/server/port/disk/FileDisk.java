@@ -19,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
@@ -84,12 +85,22 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     /// Only copy-on-write file systems need space to overwrite a file. They do not need the
     /// rewrite: after a failed sync they read what is on the device.
-    private static void rewrite(OpenFile file) throws IOException {
+    private static void rewrite(OpenFile file) {
         try {
             file.rewrite();
         } catch (IOException e) {
-            if (!NoSpaceErrors.OF_PROCESS.matches(e.getMessage())) throw e;
+            if (!NoSpaceErrors.OF_PROCESS.matches(e.getMessage())) throw unusable(file, e);
         }
+    }
+
+    private static PortFailure unusable(OpenFile file, IOException why) {
+        return new PortFailure(
+                "the disk fails at "
+                        + file.path
+                        + ": "
+                        + IoErrorText.of(why)
+                        + ". Copy what can be read of the data folder to a sound disk and start the node there, or use capstan node replace",
+                why);
     }
 
     @Override
@@ -122,8 +133,7 @@ public final class FileDisk implements Disk, AutoCloseable {
             while (buffer.hasRemaining())
                 if (open.channel.read(buffer, offset + buffer.position()) < 0) break;
         } catch (IOException e) {
-            throw new PortFailure(
-                    "reading " + folder.resolve(file) + " failed: " + IoErrorText.of(e), e);
+            throw unusable(open, e);
         }
         return Bytes.wrap(buffer.array(), 0, buffer.position());
     }
@@ -134,14 +144,15 @@ public final class FileDisk implements Disk, AutoCloseable {
         try {
             open = openOrCreate(file);
         } catch (IOException e) {
-            return writeResult(e);
+            return writeResult(file, e);
         }
         try {
             open.write(offset, data);
             if (open.isSegment && !data.isEmpty()) prepareNextWrite(file, open, data.length());
             return WriteResult.DONE;
         } catch (IOException e) {
-            return open.cutAtSize() ? writeResult(e) : WriteResult.FAILED;
+            WriteResult result = writeResult(file, e);
+            return open.cutAtSize() ? result : WriteResult.FAILED;
         }
     }
 
@@ -159,10 +170,15 @@ public final class FileDisk implements Disk, AutoCloseable {
         if (segment != null && segment.removeZeros()) truncated.add(newestSegment);
     }
 
-    private static WriteResult writeResult(IOException why) {
-        return NoSpaceErrors.OF_PROCESS.matches(why.getMessage())
-                ? WriteResult.FULL
-                : WriteResult.FAILED;
+    private WriteResult writeResult(String file, IOException why) {
+        if (NoSpaceErrors.OF_PROCESS.matches(why.getMessage())) return WriteResult.FULL;
+        syncs.noteError(folder.resolve(file), why);
+        return WriteResult.FAILED;
+    }
+
+    @Override
+    public Optional<String> failure() {
+        return syncs.firstError();
     }
 
     @Override
@@ -185,8 +201,11 @@ public final class FileDisk implements Disk, AutoCloseable {
     public void truncate(String file, long size) {
         OpenFile open = files.get(file);
         if (open == null || open.size() <= size) return;
-        if (!open.truncate(size))
-            throw new PortFailure("truncating " + folder.resolve(file) + " failed");
+        try {
+            open.truncate(size);
+        } catch (IOException e) {
+            if (writeResult(file, e) == WriteResult.FAILED) throw unusable(open, e);
+        }
         truncated.add(file);
     }
 

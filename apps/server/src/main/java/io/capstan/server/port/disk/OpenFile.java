@@ -71,9 +71,9 @@ final class OpenFile {
         size = Math.max(size, newSize);
     }
 
-    synchronized boolean truncate(long newSize) {
+    synchronized void truncate(long newSize) throws IOException {
         size = newSize;
-        return cutAtSize();
+        cut();
     }
 
     /// Removes everything after the size, such as the first half of a failed write. If the file

@@ -2,17 +2,21 @@ package io.capstan.server.port.disk;
 
 import io.capstan.core.Invariant;
 import io.capstan.server.port.CompletionListener;
+import io.capstan.server.port.IoErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The thread that syncs files. While one sync runs, requests gather; the thread then serves them
 /// together, with one sync per file (group commit).
@@ -43,6 +47,7 @@ final class SyncThread implements AutoCloseable {
     private final LinkedBlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
     private final Set<OpenFile> failed = new LinkedHashSet<>();
     private boolean folderFailed;
+    private final AtomicReference<@Nullable String> firstError = new AtomicReference<>();
     private final Thread thread;
 
     /// Closing a deleted segment frees its blocks, which can take 100 ms. The log deletes several
@@ -56,6 +61,14 @@ final class SyncThread implements AutoCloseable {
         this.completions = completions;
         this.tookNanos = tookNanos;
         thread = Thread.ofPlatform().name("capstan-sync-" + folder).daemon().start(this::run);
+    }
+
+    void noteError(Path path, IOException error) {
+        firstError.compareAndSet(null, path + ": " + IoErrorText.of(error));
+    }
+
+    Optional<String> firstError() {
+        return Optional.ofNullable(firstError.get());
     }
 
     void begin(Sync sync) {
@@ -172,6 +185,7 @@ final class SyncThread implements AutoCloseable {
             }
         } catch (IOException e) {
             failed.add(sync.file);
+            noteError(sync.file.path, e);
         }
     }
 
@@ -182,6 +196,7 @@ final class SyncThread implements AutoCloseable {
             tookNanos.accept(System.nanoTime() - begun);
         } catch (IOException e) {
             failed.add(file);
+            noteError(file.path, e);
         }
     }
 
@@ -190,6 +205,7 @@ final class SyncThread implements AutoCloseable {
             FileDisk.syncFolder(folder);
         } catch (IOException e) {
             folderFailed = true;
+            noteError(folder, e);
         }
     }
 

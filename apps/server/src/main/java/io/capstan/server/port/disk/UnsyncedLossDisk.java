@@ -61,6 +61,11 @@ public final class UnsyncedLossDisk implements Disk, AutoCloseable {
     }
 
     @Override
+    public Optional<String> failure() {
+        return disk.failure();
+    }
+
+    @Override
     public List<String> files() {
         return List.copyOf(files.keySet());
     }

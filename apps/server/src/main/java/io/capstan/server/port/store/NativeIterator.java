@@ -6,8 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 
 import io.capstan.core.Bytes;
-import io.capstan.kernel.port.KvStore;
-import io.capstan.server.port.PortFailure;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -17,9 +15,9 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.function.Function;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Status;
 
 /// An iterator of RocksDB that steps and reads through the library's C interface. Through JNI, the
 /// four calls for a row cost as much as RocksDB's own work. Used by one thread at a time.
@@ -86,16 +84,14 @@ final class NativeIterator implements AutoCloseable {
     }
 
     /// False at the end. Throws if the last move has met an error.
-    boolean isOnRow() {
+    boolean isOnRow(Function<RocksDBException, RuntimeException> failures) {
         try {
             if ((boolean) IS_VALID.invokeExact(cell.address())) return true;
             rows.status();
             return false;
         } catch (RocksDBException e) {
             hasFailed = true;
-            if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete)
-                throw new KvStore.NotInMemory();
-            throw new PortFailure("the store cannot be scanned: " + e.getMessage(), e);
+            throw failures.apply(e);
         } catch (Throwable e) {
             throw unchecked(e);
         }

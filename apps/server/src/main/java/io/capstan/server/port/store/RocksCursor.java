@@ -3,7 +3,9 @@ package io.capstan.server.port.store;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
 
 /// Iterates over rows, as of the moment its iterator was created; it pins that state until it is
 /// closed. The iterator itself knows where its range ends.
@@ -12,6 +14,7 @@ final class RocksCursor implements KvStore.Cursor, RocksStore.Resource {
     private final NativeIterator rows;
     private final boolean backward;
     private final Runnable release;
+    private final Function<RocksDBException, RuntimeException> failures;
     private @Nullable Bytes key;
     private boolean started;
 
@@ -20,7 +23,9 @@ final class RocksCursor implements KvStore.Cursor, RocksStore.Resource {
             NativeIterator rows,
             boolean backward,
             Runnable release,
-            Set<RocksStore.Resource> open) {
+            Set<RocksStore.Resource> open,
+            Function<RocksDBException, RuntimeException> failures) {
+        this.failures = failures;
         this.open = open;
         this.rows = rows;
         this.backward = backward;
@@ -36,7 +41,7 @@ final class RocksCursor implements KvStore.Cursor, RocksStore.Resource {
             rows.step(backward);
         }
         started = true;
-        if (rows.isOnRow()) key = rows.key();
+        if (rows.isOnRow(failures)) key = rows.key();
         return key != null;
     }
 

@@ -8,11 +8,13 @@ import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.NoSpaceErrors;
 import io.capstan.server.port.PortFailure;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -67,6 +69,8 @@ public final class RocksStore implements KvStore, AutoCloseable {
     /// A requested flush, and how many bytes had been written by then.
     private record FlushRequest(long ticket, long writtenBytes) {}
 
+    private final StoreFolder folder;
+    private final CompletableFuture<RuntimeException> failure = new CompletableFuture<>();
     private final RocksOptions options;
     private final StoreRequirement requirement;
     private final RocksDB db;
@@ -93,9 +97,11 @@ public final class RocksStore implements KvStore, AutoCloseable {
         this(folder, SMALL_CACHE_BYTES, completions);
     }
 
-    /// Opens the store in this folder; creates it if there is none.
+    /// Opens the store in this folder; creates it if there is none. After [KvStore.Damaged], here
+    /// or later, it needs a [StoreRepair].
     public RocksStore(Path folder, long blockCacheBytes, CompletionListener completions) {
         this.completions = completions;
+        this.folder = checked(folder);
         options = new RocksOptions(blockCacheBytes);
         try {
             quota = new QuotaRecovery(folder, closing);
@@ -107,12 +113,67 @@ public final class RocksStore implements KvStore, AutoCloseable {
                     "cannot open the store in " + folder + ": " + IoErrorText.of(e), e);
         } catch (RocksDBException e) {
             options.close();
+            if (StoreFolder.suggestsDamage(e)) throw this.folder.damaged(errorText(e));
             throw new PortFailure("cannot open the store in " + folder + ": " + errorText(e), e);
         }
+        this.folder.write(StoreFolder.Note.FLUSHED, db.getLatestSequenceNumber());
         compactor = new DeletedRangeCompactor(db);
         backlog = new CompactionBacklog(db);
-        inMemory = new RocksView(db, null, options.knowsStems(), ReadTier.BLOCK_CACHE_TIER, open);
-        latest = new RocksView(db, null, options.knowsStems(), ReadTier.READ_ALL_TIER, open);
+        inMemory =
+                new RocksView(
+                        db,
+                        null,
+                        options.knowsStems(),
+                        ReadTier.BLOCK_CACHE_TIER,
+                        open,
+                        this::failureOf);
+        latest =
+                new RocksView(
+                        db,
+                        null,
+                        options.knowsStems(),
+                        ReadTier.READ_ALL_TIER,
+                        open,
+                        this::failureOf);
+    }
+
+    private static StoreFolder checked(Path path) {
+        try {
+            var folder = new StoreFolder(Files.createDirectories(path).toRealPath());
+            if (!StoreManifest.isSound(folder))
+                throw folder.damaged("the files in " + path + " do not match its manifest");
+            return folder;
+        } catch (IOException | RocksDBException e) {
+            throw new PortFailure("cannot open the store in " + path + ": " + IoErrorText.of(e), e);
+        }
+    }
+
+    /// Completes with the first failure, whichever thread has met it: a reader, a flush or the
+    /// scrub.
+    public CompletableFuture<RuntimeException> failure() {
+        return failure.copy();
+    }
+
+    private RuntimeException failureOf(RocksDBException error) {
+        if (error.getStatus() != null && error.getStatus().getCode() == Status.Code.Incomplete)
+            return new NotInMemory();
+        return report(
+                StoreFolder.suggestsDamage(error)
+                        ? folder.damaged(errorText(error))
+                        : new PortFailure("the store has failed: " + errorText(error), error));
+    }
+
+    RuntimeException report(RuntimeException met) {
+        failure.complete(met);
+        return met;
+    }
+
+    StoreFolder folder() {
+        return folder;
+    }
+
+    List<TableFile> tableFiles() {
+        return TableFile.of(db);
     }
 
     @Override
@@ -137,7 +198,12 @@ public final class RocksStore implements KvStore, AutoCloseable {
 
     private RocksView newSnapshot() {
         return new RocksView(
-                db, db.getSnapshot(), options.knowsStems(), ReadTier.READ_ALL_TIER, open);
+                db,
+                db.getSnapshot(),
+                options.knowsStems(),
+                ReadTier.READ_ALL_TIER,
+                open,
+                this::failureOf);
     }
 
     @Override
@@ -212,7 +278,8 @@ public final class RocksStore implements KvStore, AutoCloseable {
         compactor.await();
     }
 
-    /// Stalls and a full device are expected; any other error means that the store is broken.
+    /// Stalls and a full device are expected; any other error, also an earlier one of a compaction,
+    /// means that the store is broken.
     private WriteResult writeResult(RocksDBException why) {
         Status status = why.getStatus();
         if (status != null && status.getCode() == Status.Code.Incomplete)
@@ -222,7 +289,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
             awaitQuota();
             return WriteResult.FULL;
         }
-        throw new PortFailure("cannot write to the store: " + errorText(why), why);
+        throw failureOf(why);
     }
 
     private static boolean hasNoSpace(@Nullable Status status) {
@@ -274,11 +341,14 @@ public final class RocksStore implements KvStore, AutoCloseable {
     private boolean hasFlushed() {
         try (FlushOptions patient =
                 new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+            long written = db.getLatestSequenceNumber();
             db.flush(patient);
+            folder.write(StoreFolder.Note.FLUSHED, written);
             return true;
         } catch (RocksDBException e) {
             LOG.log(System.Logger.Level.ERROR, "a flush of the store failed: {0}", errorText(e));
             if (isQuotaExceeded(e)) awaitQuota();
+            else if (StoreFolder.suggestsDamage(e)) report(folder.damaged(errorText(e)));
             return false;
         }
     }

@@ -2,9 +2,9 @@ package io.capstan.server.port.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
-import io.capstan.server.port.PortFailure;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
@@ -13,7 +13,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
-import org.rocksdb.Status;
 
 /// Reads a snapshot of RocksDB or, without one, its newest state. Any thread may use it.
 ///
@@ -27,15 +26,19 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
     private boolean fillsCache = true;
     private final Set<RocksStore.Resource> open;
     private final ReadOptions pointReads;
+    private final Function<RocksDBException, RuntimeException> failures;
     private final IteratorPool iterators;
 
     /// `knowsStems`: whether the database has a [StemExtractor]. `tier`: where it may read.
+    /// `failures`: what to throw for an error.
     RocksView(
             RocksDB db,
             @Nullable Snapshot snapshot,
             boolean knowsStems,
             ReadTier tier,
-            Set<RocksStore.Resource> open) {
+            Set<RocksStore.Resource> open,
+            Function<RocksDBException, RuntimeException> failures) {
+        this.failures = failures;
         this.db = db;
         this.snapshot = snapshot;
         this.knowsStems = knowsStems;
@@ -66,9 +69,7 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
         try {
             return Optional.ofNullable(db.get(pointReads, key.toArray())).map(Bytes::wrap);
         } catch (RocksDBException e) {
-            if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete)
-                throw new KvStore.NotInMemory();
-            throw new PortFailure("cannot read the store: " + e.getMessage(), e);
+            throw failures.apply(e);
         }
     }
 
@@ -78,7 +79,7 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
         long seen = iterators.version();
         NativeIterator rows = iterators.acquire();
         rows.seek(from);
-        return new RocksCursor(rows, false, () -> iterators.release(rows, seen), open);
+        return new RocksCursor(rows, false, () -> iterators.release(rows, seen), open, failures);
     }
 
     @Override
@@ -114,7 +115,7 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
                     if (first != null) first.close();
                     if (end != null) end.close();
                 };
-        return new RocksCursor(rows, backward, release, open);
+        return new RocksCursor(rows, backward, release, open, failures);
     }
 
     /// Cursors created from it stay valid: their iterators pin the state themselves.

@@ -22,8 +22,6 @@ import org.rocksdb.RocksDBException;
 /// family alone. RocksDB refuses that as soon as there is another one, and names it in the error
 /// that they print. So the store gets an empty column family whose name says what to do.
 final class StoreRequirement implements AutoCloseable {
-    /// RocksDB keeps the name of its newest manifest there.
-    private static final String CURRENT = "CURRENT";
 
     private final RocksDB db;
     private final List<ColumnFamilyHandle> families;
@@ -40,7 +38,7 @@ final class StoreRequirement implements AutoCloseable {
     static StoreRequirement open(Options options, Path folder) throws RocksDBException {
         String path = folder.toString();
         List<byte[]> names =
-                Files.exists(folder.resolve(CURRENT))
+                Files.exists(folder.resolve(StoreManifest.CURRENT))
                         ? RocksDB.listColumnFamilies(options, path)
                         : List.of();
         if (names.size() <= 1)

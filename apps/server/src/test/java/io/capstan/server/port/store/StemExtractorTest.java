@@ -58,7 +58,8 @@ class StemExtractorTest {
                                 null,
                                 true,
                                 ReadTier.READ_ALL_TIER,
-                                ConcurrentHashMap.newKeySet())) {
+                                ConcurrentHashMap.newKeySet(),
+                                IllegalStateException::new)) {
             writeFile(db, 0);
             assertFindsAllVersions(view);
             assertThat(counts.getTickerCount(TickerType.NON_LAST_LEVEL_SEEK_FILTERED))
@@ -79,7 +80,8 @@ class StemExtractorTest {
                                         null,
                                         false,
                                         ReadTier.READ_ALL_TIER,
-                                        ConcurrentHashMap.newKeySet())) {
+                                        ConcurrentHashMap.newKeySet(),
+                                        IllegalStateException::new)) {
                     writeFile(db, round);
                     assertFindsAllVersions(view);
                     model.keySet().forEach(key -> assertThat(view.get(key)).isPresent());
