@@ -34,18 +34,24 @@ final class NodeLaunch {
 
     /// `inFront`: folders or jars to search before this build's classes.
     static NodeCommandLine of(List<Path> inFront) {
+        return new NodeCommandLine(
+                command(JVM, inFront, "start"), SystemClock.OFFSET, SystemClock.DRIFT);
+    }
+
+    static List<String> command(List<String> jvmOptions, List<Path> inFront, String verb) {
         List<String> classpath = new ArrayList<>();
         inFront.forEach(path -> classpath.add(path.toString()));
         classpath.add(System.getProperty("java.class.path"));
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JVM);
+        command.addAll(jvmOptions);
+        command.add("-XX:-UsePerfData"); // a killed JVM would leave that file behind
         command.add("-Dcapstan.commit=" + Version.commit());
         command.add("-cp");
         command.add(String.join(File.pathSeparator, classpath));
         command.add(MAIN_CLASS);
-        command.add("start");
-        return new NodeCommandLine(command, SystemClock.OFFSET, SystemClock.DRIFT);
+        command.add(verb);
+        return command;
     }
 
     /// The file of this mutant; it may not exist.

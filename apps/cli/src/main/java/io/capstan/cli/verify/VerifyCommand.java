@@ -19,6 +19,8 @@ import io.capstan.verify.live.LiveWorkload;
 import io.capstan.verify.live.NodeCommandLine;
 import io.capstan.verify.live.TransactionLoad;
 import io.capstan.verify.live.VerifyRun;
+import io.capstan.verify.live.host.ChildProcesses;
+import io.capstan.verify.live.host.HostFailure;
 import io.capstan.verify.plan.RunSettings;
 import io.capstan.verify.report.ReportPage;
 import io.capstan.verify.report.RunMetadata;
@@ -32,6 +34,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -126,12 +129,19 @@ public final class VerifyCommand implements Callable<Integer> {
             throw usage("there is no mutant '" + mutant + "'; 'ls mutants' lists them");
         if (scenario != null && flags.namesProtocol())
             throw usage("a scenario uses the Java client; omit --through");
+        if (scenario != null && flags.serviceBound().isPresent())
+            throw usage("a scenario has its own faults; omit --hosts");
         return scenario != null ? runScenario(scenario) : run();
     }
 
     private int run() throws IOException, InterruptedException {
-        RunSettings settings = flags.settings(this::tell);
+        RunSettings settings = flags.settings(IsolatedRun.isThisProcess() ? _ -> {} : this::tell);
         LiveWorkload workload = flags.workload(settings);
+        if (settings.onHosts() && !IsolatedRun.isThisProcess()) {
+            if (work != null && Files.exists(work.resolve("n1")))
+                throw usage(work + " holds the data of an earlier run; name another --work");
+            return IsolatedRun.run(givenOptions(), root, terminal);
+        }
         return withFolder((launch, folder) -> {
             RunRecord runRecord = VerifyRun.of(settings, workload, launch, folder, this::tell);
             return writeResults(runRecord, workload, facts(settings, workload));
@@ -173,6 +183,10 @@ public final class VerifyCommand implements Callable<Integer> {
     private int withFolder(FolderAction action) throws IOException, InterruptedException {
         Path folder = work != null ? work : TemporaryFolders.create("verify");
         Files.createDirectories(folder);
+        Optional<Process> cleaner =
+                work == null && IsolatedRun.isThisProcess()
+                        ? Optional.of(ChildProcesses.deleteAfterDeath(folder))
+                        : Optional.empty();
         int code = ExitCode.UNKNOWN;
         boolean refused = false;
         try {
@@ -180,7 +194,7 @@ public final class VerifyCommand implements Callable<Integer> {
             if (mutant != null) inFront.add(NodeLaunch.compileMutant(root, mutant, folder));
             inFront.addAll(nodeClasspath);
             code = action.in(NodeLaunch.of(inFront), folder);
-        } catch (LiveRunException failure) {
+        } catch (LiveRunException | HostFailure failure) {
             terminal.err().println("capstan verify: " + failure.getMessage());
         } catch (InvalidMutant failure) {
             refused = true;
@@ -196,8 +210,15 @@ public final class VerifyCommand implements Callable<Integer> {
                 TemporaryFolders.keep(folder);
                 terminal.err().println("data and logs of the nodes are in " + folder);
             }
+            cleaner.ifPresent(Process::destroyForcibly);
         }
         return code;
+    }
+
+    private List<String> givenOptions() {
+        return spec.commandLine().getParseResult().originalArgs().stream()
+                .dropWhile(spec.name()::equals)
+                .toList();
     }
 
     private void tell(String line) {
@@ -206,7 +227,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private RunMetadata facts(RunSettings settings, LiveWorkload workload) {
         List<String> given = new ArrayList<>(List.of("./capstan", "verify"));
-        given.addAll(spec.commandLine().getParseResult().originalArgs());
+        given.addAll(givenOptions());
         if (!given.contains("--seed"))
             given.addAll(List.of("--seed", Long.toString(settings.seed())));
         return new RunMetadata(

@@ -45,6 +45,9 @@ final class VerifyOptions {
     /// How long the cluster may take after the faults until it serves every client.
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final String USUAL_FAULTS = "kill,pause,restart,partition";
+    private static final String USUAL_SERVICE_BOUND = "15s";
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec mixee = CommandSpec.create();
 
@@ -85,9 +88,28 @@ final class VerifyOptions {
             names = "--faults",
             paramLabel = "LIST",
             description =
-                    "kill, pause, restart, partition, slow, disk, clock; all; none (default:"
-                            + " ${DEFAULT-VALUE}).")
-    private String faults = "kill,pause,restart,partition";
+                    "kill, pause, restart, partition, slow, disk, clock; all; none (default: "
+                            + USUAL_FAULTS
+                            + "). With --hosts: drop-node, drop-link, drop-direction,"
+                            + " drop-connection, drop-large, power-cut, damage (default: all).")
+    private @Nullable String faults;
+
+    @Option(
+            names = "--hosts",
+            description =
+                    "Give each node its own network namespace and file system, and judge its time"
+                            + " without service under lasting faults. Needs Linux and root.")
+    private boolean hosts;
+
+    @Option(
+            names = "--serve-within",
+            paramLabel = "TIME",
+            description =
+                    "With --hosts: how long a node that reaches a majority may be without service."
+                            + " A fault lasts 5s longer (default: "
+                            + USUAL_SERVICE_BOUND
+                            + ").")
+    private @Nullable String serveWithin;
 
     @Option(
             names = "--leader-for",
@@ -100,7 +122,9 @@ final class VerifyOptions {
     @Option(
             names = "--duration",
             paramLabel = "TIME",
-            description = "How long to inject faults (default: ${DEFAULT-VALUE}).")
+            description =
+                    "How long to inject faults; with --hosts, at least until each has occurred"
+                            + " (default: ${DEFAULT-VALUE}).")
     private String duration = "60s";
 
     @Option(
@@ -205,19 +229,33 @@ final class VerifyOptions {
                     new RunSettings(
                             nodes(givenPolicy()),
                             policy(notes),
-                            FaultKind.parse(faults),
+                            FaultKind.parse(
+                                    Objects.requireNonNullElse(
+                                            faults, hosts ? "all" : USUAL_FAULTS),
+                                    hosts),
                             leaderFor.isEmpty()
                                     ? Optional.empty()
                                     : Optional.of(value(Durations.parse(leaderFor))),
                             value(Durations.parse(duration)),
                             seed,
                             clients,
-                            RECOVERY_TIMEOUT);
+                            RECOVERY_TIMEOUT,
+                            serviceBound());
             settings.validate();
             return settings;
         } catch (IllegalArgumentException e) {
             throw usageError(String.valueOf(e.getMessage()));
         }
+    }
+
+    Optional<Duration> serviceBound() {
+        if (hosts)
+            return Optional.of(
+                    value(
+                            Durations.parse(
+                                    Objects.requireNonNullElse(serveWithin, USUAL_SERVICE_BOUND))));
+        if (serveWithin != null) throw usageError("--serve-within needs --hosts");
+        return Optional.empty();
     }
 
     private int nodes(Map<String, String> policy) {

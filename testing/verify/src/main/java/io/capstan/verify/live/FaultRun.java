@@ -47,6 +47,7 @@ final class FaultRun {
     private final CountDownLatch over = new CountDownLatch(1);
     private final ConcurrentLinkedQueue<FaultInterval> bands = new ConcurrentLinkedQueue<>();
     private final List<WorkloadClient> clients = new ArrayList<>();
+    private final Optional<ServiceCheck> service;
 
     FaultRun(
             RunSettings settings,
@@ -59,6 +60,7 @@ final class FaultRun {
         this.cluster = cluster;
         this.table = table.id();
         this.progress = progress;
+        service = cluster.hosts().map(_ -> new ServiceCheck(settings, cluster, recorder, progress));
         context = new LiveWorkload.RunContext(cluster, table, settings.seed(), recorder, over);
         for (int number = 1; number <= settings.clients(); number++)
             clients.add(workload.client(number, stations(number), context));
@@ -80,7 +82,8 @@ final class FaultRun {
         try (ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor()) {
             play(workers);
             workload.afterFaults(context, settings, this::faultEnded);
-            unserved = recovery.check(workers, clients);
+            Optional<RunVerdict> unrecovered = recovery.check(workers, clients);
+            unserved = service.flatMap(ServiceCheck::violation).or(() -> unrecovered);
         } finally {
             over.countDown();
             clients.forEach(WorkloadClient::close);
@@ -97,7 +100,7 @@ final class FaultRun {
 
     /// The violation of a claim must not hide one of the table's own level, so that is judged too.
     private List<String> notes(Optional<RunVerdict> unserved, long healedNanos) {
-        List<String> notes = new ArrayList<>();
+        List<String> notes = new ArrayList<>(service.map(ServiceCheck::notes).orElse(List.of()));
         workload.withoutClaim()
                 .ifPresent(own -> {
                     RunVerdict verdict = finding(own, unserved, healedNanos);
@@ -123,6 +126,16 @@ final class FaultRun {
     private void play(ExecutorService workers) throws InterruptedException {
         List<Future<?>> work = new ArrayList<>();
         for (WorkloadClient client : clients) work.add(workers.submit(callable(client::work)));
+        try {
+            if (service.isPresent()) service.get().run(workers, this::faultEnded);
+            else playSchedule(workers);
+        } finally {
+            over.countDown();
+        }
+        await(work);
+    }
+
+    private void playSchedule(ExecutorService workers) throws InterruptedException {
         FaultSchedule schedule =
                 FaultSchedule.draw(
                         settings.seed(),
@@ -143,7 +156,6 @@ final class FaultRun {
         reportProgress();
         over.countDown();
         await(actions);
-        await(work);
     }
 
     private void faultEnded(FaultInterval band) {

@@ -3,6 +3,7 @@ package io.capstan.verify.live;
 import io.capstan.client.net.Address;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.policy.Frontend;
+import io.capstan.verify.live.host.HostNetwork;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,8 @@ import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The nodes under test, n1 to nN, each a process, connected through the [ProxyMesh].
+/// The nodes under test, n1 to nN, each a process, connected through the [ProxyMesh] or a
+/// [HostNetwork].
 ///
 /// All data and logs are in the run's folder. Closing kills the remaining processes.
 public final class LiveCluster implements AutoCloseable {
@@ -25,12 +27,13 @@ public final class LiveCluster implements AutoCloseable {
     private final Optional<Frontend> gateway;
     private final List<Locality> localities;
     private final ProxyMesh proxies;
+    private final Optional<HostNetwork> hosts;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final NodeStatusReader status = new NodeStatusReader();
 
     /// Does not start the nodes. `heldDisk`: a killed node loses its unsynced bytes.
     public LiveCluster(NodeCommandLine launch, Path folder, int count, boolean heldDisk) {
-        this(launch, folder, count, heldDisk, Optional.empty(), List.of());
+        this(launch, folder, count, heldDisk, Optional.empty(), List.of(), Optional.empty());
     }
 
     /// `frontend`: a protocol that the nodes must serve. `localities`: one for each node, or none.
@@ -40,7 +43,9 @@ public final class LiveCluster implements AutoCloseable {
             int count,
             boolean heldDisk,
             Optional<Frontend> frontend,
-            List<Locality> localities) {
+            List<Locality> localities,
+            Optional<HostNetwork> hosts) {
+        this.hosts = hosts;
         this.gateway = frontend.filter(its -> its != Frontend.SQL);
         this.localities = localities;
         this.launch = launch;
@@ -51,7 +56,7 @@ public final class LiveCluster implements AutoCloseable {
         adminPorts = free.some(count);
         sqlPorts = free.some(count);
         frontendPorts = gateway.isPresent() ? free.some(count) : sqlPorts;
-        proxies = new ProxyMesh(ports, free);
+        proxies = new ProxyMesh(hosts.isPresent() ? List.of() : ports, free);
         for (int n = 1; n <= count; n++) nodes.add(new NodeProcess("n" + n, folder));
     }
 
@@ -63,18 +68,32 @@ public final class LiveCluster implements AutoCloseable {
         return proxies;
     }
 
+    Optional<HostNetwork> hosts() {
+        return hosts;
+    }
+
+    private Address addressAmong(List<Integer> portOfEach, int number) {
+        return new Address(
+                hosts.map(network -> network.host(number).address()).orElse("127.0.0.1"),
+                portOfEach.get(number - 1));
+    }
+
+    Address sqlAddress(int number) {
+        return addressAmong(sqlPorts, number);
+    }
+
     NodeProcess node(int number) {
         return nodes.get(number - 1);
     }
 
     /// The address at which clients reach the node.
     public Address address(int number) {
-        return new Address("127.0.0.1", ports.get(number - 1));
+        return addressAmong(ports, number);
     }
 
     /// Where the node serves the cluster's gateway, or else SQL.
     Address frontendAddress(int number) {
-        return new Address("127.0.0.1", frontendPorts.get(number - 1));
+        return addressAmong(frontendPorts, number);
     }
 
     List<Integer> numbers() {
@@ -93,7 +112,12 @@ public final class LiveCluster implements AutoCloseable {
 
     /// Starts one node, without waiting.
     void start(int number, NodeClocks clocks) {
-        node(number).launch(new ProcessBuilder(launch.with(clocks, options(number))));
+        List<String> command = launch.with(clocks, options(number));
+        node(number)
+                .launch(
+                        new ProcessBuilder(
+                                hosts.map(network -> network.host(number).enter(command))
+                                        .orElse(command)));
     }
 
     private List<String> options(int number) {
@@ -101,15 +125,16 @@ public final class LiveCluster implements AutoCloseable {
         add(options, "--name", node(number).name());
         add(options, "--data", folder.resolve(node(number).name()).toString());
         add(options, "--listen", address(number).toString());
-        add(options, "--admin", "127.0.0.1:" + adminPorts.get(number - 1));
-        add(options, "--sql", "127.0.0.1:" + sqlPorts.get(number - 1));
+        add(options, "--admin", addressAmong(adminPorts, number).toString());
+        add(options, "--sql", sqlAddress(number).toString());
         add(
                 options,
                 "--join",
                 addresses().stream().map(Address::toString).collect(Collectors.joining(",")));
         for (int to = 1; to <= size(); to++)
-            if (to != number)
+            if (to != number && hosts.isEmpty())
                 add(options, "--via", address(to) + "=127.0.0.1:" + proxies.port(number, to));
+        if (hosts.isPresent()) options.add("--insecure");
         gateway.ifPresent(
                 its -> add(options, "--" + its.word(), frontendAddress(number).toString()));
         if (!localities.isEmpty())
@@ -159,7 +184,7 @@ public final class LiveCluster implements AutoCloseable {
     Optional<List<NodeStatusReader.ReplicaStatus>> replicas(int number)
             throws InterruptedException {
         if (!node(number).isAlive() || node(number).isStopped()) return Optional.empty();
-        return status.replicas(adminPorts.get(number - 1));
+        return status.replicas(addressAmong(adminPorts, number));
     }
 
     @Override

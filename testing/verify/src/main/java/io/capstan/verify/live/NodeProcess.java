@@ -1,5 +1,6 @@
 package io.capstan.verify.live;
 
+import io.capstan.verify.live.host.ChildProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,7 +57,7 @@ public class NodeProcess implements AutoCloseable {
             builder.environment().remove(FreePorts.FIRST_VARIABLE);
             builder.environment().remove(FreePorts.COUNT_VARIABLE);
             logStart = log.toFile().length();
-            Process started = builder.start();
+            Process started = ChildProcesses.start(builder);
             started.getOutputStream().close();
             process = started;
             stopped = false;

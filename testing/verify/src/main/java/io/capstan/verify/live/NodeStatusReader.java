@@ -5,6 +5,7 @@ import static io.capstan.json.JsonFields.number;
 import static io.capstan.json.JsonFields.objects;
 import static io.capstan.json.JsonFields.text;
 
+import io.capstan.client.net.Address;
 import io.capstan.json.MalformedJson;
 import io.capstan.kernel.actor.ReplicaRole;
 import java.io.IOException;
@@ -32,9 +33,9 @@ final class NodeStatusReader {
     private final HttpClient http = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
 
     /// The replicas; empty if the node did not answer.
-    Optional<List<ReplicaStatus>> replicas(int adminPort) throws InterruptedException {
+    Optional<List<ReplicaStatus>> replicas(Address admin) throws InterruptedException {
         HttpRequest request =
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + adminPort + "/status"))
+                HttpRequest.newBuilder(URI.create("http://" + admin + "/status"))
                         .timeout(PATIENCE)
                         .build();
         try {

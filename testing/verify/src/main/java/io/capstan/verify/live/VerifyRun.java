@@ -10,6 +10,9 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.judge.RunRecord;
+import io.capstan.verify.live.host.Host;
+import io.capstan.verify.live.host.HostFailure;
+import io.capstan.verify.live.host.HostNetwork;
 import io.capstan.verify.live.wire.WireFailure;
 import io.capstan.verify.plan.FaultKind;
 import io.capstan.verify.plan.RunSettings;
@@ -18,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /// Runs a complete verification: starts the nodes, creates the table, runs the [FaultRun], and
 /// stops everything that it started.
@@ -35,6 +39,37 @@ public final class VerifyRun {
             Path folder,
             Consumer<String> progress)
             throws InterruptedException {
+        if (!settings.onHosts())
+            return run(settings, workload, launch, folder, progress, Optional.empty());
+        try (HostNetwork network = new HostNetwork(folder)) {
+            network.connectThisProcess();
+            List<Host> hosts =
+                    IntStream.rangeClosed(1, settings.nodes()).mapToObj(network::host).toList();
+            try {
+                return run(settings, workload, launch, folder, progress, Optional.of(network));
+            } finally {
+                hosts.forEach(host -> keepFiles(host, progress));
+            }
+        }
+    }
+
+    /// A failure of this must not hide the verdict.
+    private static void keepFiles(Host host, Consumer<String> progress) {
+        try {
+            host.keepFiles();
+        } catch (HostFailure e) {
+            progress.accept("a node's data was not kept: " + e.getMessage());
+        }
+    }
+
+    private static RunRecord run(
+            RunSettings settings,
+            LiveWorkload workload,
+            NodeCommandLine launch,
+            Path folder,
+            Consumer<String> progress,
+            Optional<HostNetwork> hosts)
+            throws InterruptedException {
         boolean heldDisk = settings.faults().contains(FaultKind.DISK);
         Optional<WireTable> wire = workload.wireTable();
         LiveCluster cluster =
@@ -44,7 +79,8 @@ public final class VerifyRun {
                         settings.nodes(),
                         heldDisk,
                         wire.map(WireTable::frontend),
-                        wire.map(WireTable::localities).orElse(List.of()));
+                        wire.map(WireTable::localities).orElse(List.of()),
+                        hosts);
         Thread hook = new Thread(cluster::close);
         Runtime.getRuntime().addShutdownHook(hook);
         try (cluster) {

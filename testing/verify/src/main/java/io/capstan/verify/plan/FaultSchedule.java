@@ -137,6 +137,14 @@ public record FaultSchedule(List<PlannedFault> faults) {
             case PARTITION, SLOW -> 400 + (long) (skewed * 9_000);
             case DISK -> 100 + (long) (skewed * 1_500);
             case CLOCK -> 1_500 + (long) (skewed * 6_000);
+            case DROP_NODE,
+                    DROP_LINK,
+                    DROP_DIRECTION,
+                    DROP_CONNECTION,
+                    DROP_LARGE,
+                    POWER_CUT,
+                    DAMAGE ->
+                    throw new IllegalArgumentException(kind + " has no schedule");
         };
     }
 
@@ -160,6 +168,14 @@ public record FaultSchedule(List<PlannedFault> faults) {
                                     : new LinkFault.RateLimit((4 + random.below(60)) << 10));
             case DISK -> new Fault.PowerLoss(new FaultTargets(order(random, nodes), false, nodes));
             case CLOCK -> skew(random, nodes);
+            case DROP_NODE,
+                    DROP_LINK,
+                    DROP_DIRECTION,
+                    DROP_CONNECTION,
+                    DROP_LARGE,
+                    POWER_CUT,
+                    DAMAGE ->
+                    throw new IllegalArgumentException(kind + " has no schedule");
         };
     }
 

@@ -14,6 +14,8 @@ import java.util.Optional;
 ///   nodes and durations are drawn.
 /// - `duration`: how long clients and faults run; healing and the final reads come afterwards.
 /// - `recoveryTimeout`: how long a healed cluster may take to serve every client again.
+/// - `serviceBound`: present if each node has a host of its own; how long a node that reaches a
+///   majority may be without service during a fault.
 public record RunSettings(
         int nodes,
         TablePolicy policy,
@@ -22,13 +24,19 @@ public record RunSettings(
         Duration duration,
         long seed,
         int clients,
-        Duration recoveryTimeout) {
+        Duration recoveryTimeout,
+        Optional<Duration> serviceBound) {
     public static final int MAX_NODES = 9;
     public static final int MAX_CLIENTS = 64;
     public static final Duration MAX_DURATION = Duration.ofHours(1);
+    public static final Duration MAX_SERVICE_BOUND = Duration.ofMinutes(1);
 
     public RunSettings {
         faults = List.copyOf(faults);
+    }
+
+    public boolean onHosts() {
+        return serviceBound.isPresent();
     }
 
     /// Validates the settings. Throws [IllegalArgumentException] with a message for people.
@@ -51,7 +59,9 @@ public record RunSettings(
                     nodes > 1 || kind.lane() != FaultKind.Lane.NETWORK,
                     "the fault " + kind.label() + " needs links between nodes; use --nodes 3");
         policy.quorum().ifPresent(RunSettings::checkJudgeable);
-        Duration shortest = FaultSchedule.shortestDuration(faults, leaderFaultDuration);
+        serviceBound.ifPresent(this::validateHosts);
+        Duration shortest =
+                FaultSchedule.shortestDuration(onHosts() ? List.of() : faults, leaderFaultDuration);
         require(
                 duration.compareTo(shortest) >= 0 && duration.compareTo(MAX_DURATION) <= 0,
                 "--duration takes "
@@ -59,6 +69,20 @@ public record RunSettings(
                         + "s (so that each of these faults occurs) to 1h, not "
                         + duration.toMillis() / 1e3
                         + "s");
+    }
+
+    private void validateHosts(Duration bound) {
+        require(
+                bound.isPositive() && bound.compareTo(MAX_SERVICE_BOUND) <= 0,
+                "--serve-within takes more than 0s and at most "
+                        + MAX_SERVICE_BOUND.toSeconds()
+                        + "s");
+        require(
+                leaderFaultDuration.isEmpty(),
+                "with --hosts, --serve-within sets how long a fault lasts; omit --leader-for");
+        require(
+                !faults.contains(FaultKind.DAMAGE) || policy.replicas() >= 3,
+                "the fault damage heals only with 3 replicas or more; use more, or name other --faults");
     }
 
     private static void checkJudgeable(QuorumPolicy quorum) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// The faults that a seed produces.
 class FaultScheduleTest {
-    private static final List<FaultKind> ALL = List.of(FaultKind.values());
+    private static final List<FaultKind> ALL = FaultKind.all(false);
 
     private static FaultSchedule drawn(long seed, Duration duration) {
         return FaultSchedule.draw(seed, 3, ALL, duration, Optional.empty());
@@ -114,11 +114,14 @@ class FaultScheduleTest {
 
     @Test
     void faultKindsAreParsedAndAnUnknownOneIsNamed() {
-        assertThat(FaultKind.parse("partition, kill"))
+        assertThat(FaultKind.parse("partition, kill", false))
                 .containsExactly(FaultKind.KILL, FaultKind.PARTITION);
-        assertThat(FaultKind.parse("none")).isEmpty();
-        assertThat(FaultKind.parse("all")).hasSize(FaultKind.values().length);
-        assertThatThrownBy(() -> FaultKind.parse("kill,flood"))
+        assertThat(FaultKind.parse("none", false)).isEmpty();
+        assertThat(FaultKind.parse("all", false)).hasSize(7).doesNotContain(FaultKind.DAMAGE);
+        assertThat(FaultKind.parse("drop-link", true)).containsExactly(FaultKind.DROP_LINK);
+        assertThatThrownBy(() -> FaultKind.parse("drop-link", false))
+                .hasMessageContaining("needs --hosts");
+        assertThatThrownBy(() -> FaultKind.parse("kill,flood", false))
                 .hasMessageContaining("'flood'")
                 .hasMessageContaining("partition");
     }
@@ -141,6 +144,7 @@ class FaultScheduleTest {
                 duration,
                 1,
                 8,
-                Duration.ofSeconds(30));
+                Duration.ofSeconds(30),
+                Optional.empty());
     }
 }

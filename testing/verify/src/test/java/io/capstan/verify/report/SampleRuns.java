@@ -33,7 +33,8 @@ final class SampleRuns {
                     Duration.ofSeconds(60),
                     7,
                     8,
-                    Duration.ofSeconds(30));
+                    Duration.ofSeconds(30),
+                    Optional.empty());
 
     private static final long MILLI = 1_000_000;
 
