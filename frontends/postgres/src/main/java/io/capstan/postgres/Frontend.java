@@ -1,6 +1,7 @@
 package io.capstan.postgres;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.wire.TcpTimeouts;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.error.Notice;
@@ -59,6 +60,11 @@ final class Frontend implements SqlClient {
                 out.parameterStatus(name, value);
         });
         changedParameters.clear();
+    }
+
+    @Override
+    public void tcpTimeoutsChanged(TcpTimeouts timeouts) {
+        connection.setTcpTimeouts(timeouts);
     }
 
     @Override

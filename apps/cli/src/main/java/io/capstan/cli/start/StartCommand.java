@@ -140,7 +140,8 @@ public final class StartCommand implements Callable<Integer> {
             NodeSettings settings =
                     NodeSettingsFactory.create(configuration, disk == DiskKind.HELD, dialOverrides);
             AsyncLogHandler.install(settings.logFormat(), settings.host().name());
-            Transport transport = new Transport();
+            Transport transport =
+                    new Transport(NodeSettingsFactory.keepaliveTimeout(configuration));
             Optional<Path> certificates = NodeSettingsFactory.certificates(configuration);
             // The operator has not seen what a later start in this process finds.
             var trusts = new AtomicBoolean(trustData);

@@ -6,7 +6,9 @@ import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.job.AllowedDestinations;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.server.port.network.EventLoops;
+import io.capstan.server.port.network.Keepalive;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -113,6 +115,13 @@ final class NodeSchema {
                             "one fewer than the cores, from 1 to 8", _ -> loopsOfMachine()),
                     "The number of event loops, one thread each.");
 
+    static final Setting<Duration> KEEPALIVE_TIMEOUT =
+            Setting.of(
+                    "keepalive_timeout",
+                    RangeType.time(Duration.ofSeconds(4), Duration.ofHours(4)),
+                    Keepalive.DEFAULT_TIMEOUT,
+                    "Every port closes a connection whose other host has answered no packet for this long. A client that is only idle or slow stays.");
+
     static final Setting<AllowedHosts> SAGA_HOSTS =
             Setting.of(
                     AllowedHosts.SETTING,
@@ -159,6 +168,7 @@ final class NodeSchema {
                     KEY_FILE,
                     INSECURE,
                     LOOPS,
+                    KEEPALIVE_TIMEOUT,
                     SAGA_HOSTS,
                     QUOTED_KEY_HOSTS,
                     JOB_HOSTS,

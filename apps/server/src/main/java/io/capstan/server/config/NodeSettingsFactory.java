@@ -111,6 +111,10 @@ public final class NodeSettingsFactory {
         return given.find(NodeSchema.KEY_FILE);
     }
 
+    public static Duration keepaliveTimeout(Configuration given) {
+        return given.of(NodeSchema.KEEPALIVE_TIMEOUT);
+    }
+
     private static PostgresSettings sql(Configuration given) {
         return new PostgresSettings(
                 given.find(SqlSchema.LISTEN).isPresent()

@@ -64,7 +64,6 @@ final class SocketChannelHandler extends ChannelInboundHandlerAdapter {
         input = new ConnectionInput(channel);
         output = new ConnectionOutput(channel, this::drained);
         channel.config()
-                .setKeepAlive(true)
                 .setAllowHalfClosure(true)
                 .setRecvByteBufAllocator(READ_SIZES)
                 .setWriteBufferWaterMark(WATER_MARK);

@@ -3,7 +3,9 @@ package io.capstan.server.listener;
 import io.capstan.client.Requester;
 import io.capstan.core.Bytes;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.core.wire.TcpTimeouts;
 import io.capstan.kernel.memory.MemoryAccount;
+import io.capstan.server.port.network.Keepalive;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.NodeTls;
 import io.capstan.serving.session.ClientConnection;
@@ -264,6 +266,11 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
 
     public InetSocketAddress peer() {
         return peer;
+    }
+
+    @Override
+    public void setTcpTimeouts(TcpTimeouts timeouts) {
+        Keepalive.override(channel, timeouts);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.capstan.serving.session;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.core.wire.TcpTimeouts;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,9 @@ public interface ClientConnection {
     void setDeadline(long timeoutMillis);
 
     boolean isOverdue();
+
+    /// Changes when the connection gives up on a vanished client.
+    default void setTcpTimeouts(TcpTimeouts timeouts) {}
 
     /// Asks for another call of [GatewaySession#advance], after the caller has returned.
     void wake();

@@ -1,6 +1,7 @@
 package io.capstan.sql.api;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.wire.TcpTimeouts;
 import io.capstan.sql.error.Notice;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,9 @@ public interface SqlClient {
     /// Reports a setting that clients follow, such as `server_version` or `TimeZone`. Reporting an
     /// unchanged value is harmless.
     void parameterChanged(String name, String value);
+
+    /// Reports a change of the four `tcp_*` settings.
+    default void tcpTimeoutsChanged(TcpTimeouts timeouts) {}
 
     /// Says that [SqlSession#nextNotification] may have an answer. Any thread calls it at any time,
     /// and it must not wait.

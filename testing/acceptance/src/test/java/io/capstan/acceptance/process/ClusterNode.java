@@ -1,5 +1,8 @@
 package io.capstan.acceptance.process;
 
+import java.util.Optional;
+import io.capstan.verify.live.host.HostNetwork;
+import io.capstan.verify.live.host.Host;
 import io.capstan.client.net.Address;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.verify.live.NodeProcess;
@@ -22,13 +25,15 @@ public final class ClusterNode extends NodeProcess {
     private static final int TIMEOUT_SECONDS = 60;
 
     private final ProcessCluster cluster;
-    private final Address address;
+    private final int number;
+private final Address address;
     private List<String> keptOptions = List.of();
 
     ClusterNode(ProcessCluster cluster, int number, Address address) {
         super("n" + number, cluster.folder());
         this.cluster = cluster;
-        this.address = address;
+        this.number = number;
+this.address = address;
     }
 
     /// The address of the native port.
@@ -36,7 +41,8 @@ public final class ClusterNode extends NodeProcess {
         return address.toString();
     }
 
-    public Path data() {
+    /// On a host, this process finds the files at `Host.files()` instead.
+public Path data() {
         return cluster.folder().resolve(name());
     }
 
@@ -52,7 +58,8 @@ public final class ClusterNode extends NodeProcess {
         words.addAll(keptOptions);
         words.addAll(List.of(options));
         if (!words.contains("--data")) words.addAll(List.of("--data", data().toString()));
-        launch(cluster.builder(words));
+        if (cluster.host(number).isPresent() && !words.contains("--certs")) words.add("--insecure");
+launch(cluster.builder(number, words));
         return this;
     }
 
@@ -68,7 +75,13 @@ public final class ClusterNode extends NodeProcess {
     }
 
     public Connection connect() throws SQLException {
-        return DriverManager.getConnection(jdbcUrl());
+        return connectFrom(HostNetwork.CLIENTS);
+}
+
+/// The number counts only in a cluster with hosts.
+public Connection connectFrom(int host) throws SQLException {
+Optional<Host> from = cluster.host(host);
+return from.isPresent() ? HostSockets.connect(from.get(), jdbcUrl()) : DriverManager.getConnection(jdbcUrl());
     }
 
     /// Runs a statement on a new connection, and returns its rows with `|` between the columns. An
@@ -95,7 +108,7 @@ public final class ClusterNode extends NodeProcess {
 
     /// The admin port's whole response for a path such as `/metrics`, from its status line on.
     public String admin(String path) {
-        try (Socket socket = new Socket()) {
+        try (Socket socket = cluster.host(HostNetwork.CLIENTS).map(Host::newSocket).orElseGet(Socket::new)) {
             socket.connect(
                     new InetSocketAddress(address.host(), LocalPorts.adminOf(address.port())));
             socket.setSoTimeout(TIMEOUT_SECONDS * 1_000);

@@ -1,11 +1,18 @@
 package io.capstan.acceptance.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.acceptance.OtherPrograms;
 import io.capstan.cli.Capstan;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Address;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.verify.live.NodeProcess;
+import io.capstan.verify.live.host.ChildProcesses;
+import io.capstan.verify.live.host.Host;
+import io.capstan.verify.live.host.HostNetwork;
+import io.capstan.verify.live.host.HostRequirements;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -15,10 +22,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 
 /// The processes of one [ProcessTest] and their temporary folder. Closing removes both.
 ///
@@ -37,6 +46,8 @@ public final class ProcessCluster implements AutoCloseable {
     private final List<Integer> ports = LocalPorts.free(MAX_NODES);
     private final Map<Integer, ClusterNode> nodes = new TreeMap<>();
     private final List<NodeProcess> processes = new ArrayList<>();
+    private final List<String> jvmOptions = new ArrayList<>();
+    private Optional<HostNetwork> network = Optional.empty();
 
     ProcessCluster(int loops) {
         this.loops = loops;
@@ -52,16 +63,43 @@ public final class ProcessCluster implements AutoCloseable {
         return folder;
     }
 
+    /// Skips the test on a machine that cannot create hosts.
+    public static void requireHosts() {
+        HostRequirements.missingRights()
+                .ifPresent(missing -> Assumptions.abort("needs " + missing));
+        HostRequirements.missingPrograms()
+                .forEach(program -> OtherPrograms.require(program, false));
+    }
+
+    /// Gives each node the host of its number, with the default ports. Call it first. The nodes'
+    /// addresses then mean nothing to this process: reach them only through this class and
+    /// [ClusterNode].
+    public HostNetwork useHosts() {
+        requireHosts();
+        assertThat(nodes).as("nodes without a host").isEmpty();
+        network = Optional.of(new HostNetwork(folder));
+        return network.get();
+    }
+
+    Optional<Host> host(int number) {
+        return network.map(its -> its.host(number));
+    }
+
+    private Address addressOf(int number) {
+        return host(number)
+                .map(host -> new Address(host.address(), LocalPorts.NATIVE))
+                .orElseGet(() -> new Address("127.0.0.1", ports.get(number - 1)));
+    }
+
+    /// For all processes that start later.
+    public void addJvmOption(String option) {
+        jvmOptions.add(option);
+    }
+
     /// The node `nNUMBER`, counted from 1, whether it runs or not.
     public ClusterNode node(int number) {
         return nodes.computeIfAbsent(
-                number,
-                _ ->
-                        own(
-                                new ClusterNode(
-                                        this,
-                                        number,
-                                        new Address("127.0.0.1", ports.get(number - 1)))));
+                number, _ -> own(new ClusterNode(this, number, addressOf(number))));
     }
 
     public List<ClusterNode> nodes() {
@@ -103,23 +141,30 @@ public final class ProcessCluster implements AutoCloseable {
     public CommandResult capstan(String... words) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
+        Terminal terminal =
+                new Terminal(new PrintWriter(out, true), new PrintWriter(err, true), false);
         int code =
-                Capstan.run(
-                        new Terminal(new PrintWriter(out, true), new PrintWriter(err, true), false),
-                        words);
+                network.isEmpty()
+                        ? Capstan.run(terminal, words)
+                        : ChildProcesses.run(
+                                builder(HostNetwork.CLIENTS, List.of(words)),
+                                terminal.out(),
+                                terminal.err());
         return new CommandResult(code, out.toString(), err.toString());
     }
 
     /// Starts any command, such as `demo`, as a process; does not wait.
     public NodeProcess spawn(String... words) {
         NodeProcess process = own(new NodeProcess(words[0] + processes.size(), folder));
-        process.launch(builder(List.of(words)));
+        process.launch(builder(HostNetwork.CLIENTS, List.of(words)));
         return process;
     }
 
-    ProcessBuilder builder(List<String> words) {
+    ProcessBuilder builder(int host, List<String> words) {
         ProcessBuilder builder = command(words).directory(folder.toFile());
         builder.environment().put("CAPSTAN_LOOPS", Integer.toString(loops));
+        builder.command().addAll(1, jvmOptions);
+        host(host).ifPresent(its -> builder.command(its.enter(builder.command())));
         return builder;
     }
 
@@ -149,6 +194,7 @@ public final class ProcessCluster implements AutoCloseable {
     @Override
     public void close() {
         processes.forEach(NodeProcess::close);
+        network.ifPresent(HostNetwork::close);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
         TemporaryFolders.remove(folder, "the test", new Terminal(err, err, false));
     }

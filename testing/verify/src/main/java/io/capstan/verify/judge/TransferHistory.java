@@ -1,7 +1,7 @@
 package io.capstan.verify.judge;
 
-import java.util.Collections;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -15,29 +15,33 @@ import java.util.TreeSet;
 public final class TransferHistory {
     private final NavigableSet<Long> commitNanos = new TreeSet<>();
     private List<Long> lastCounts = List.of();
-private long atLeast;
+    private long atLeast;
     private long atMost;
     private Optional<String> violation = Optional.empty();
 
-    /// `counts`: the earlier transfers that each account showed to a new one. A loss is judged at once,
-/// because that transfer may fill the gap.
-public void observed(List<Long> counts) {
-lastCounts = counts;
-long fewest = Collections.min(counts);
-if (fewest < atLeast) violate(atLeast + " transfers were committed, but only " + fewest + " are left");
-}
+    /// `counts`: the earlier transfers that each account showed to a new one. A loss is judged at
+    /// once, because that transfer may fill the gap.
+    public void observed(List<Long> counts) {
+        lastCounts = counts;
+        long fewest = Collections.min(counts);
+        if (fewest < atLeast)
+            violate(atLeast + " transfers were committed, but only " + fewest + " are left");
+    }
 
     private void violate(String story) {
         if (violation.isEmpty()) violation = Optional.of(story);
     }
 
-    /// Only the commit proves that the transfer kept its locks, and so saw one state of all accounts.
-public void acknowledged(long nanos) {
-long count = Collections.max(lastCounts);
-if (Collections.min(lastCounts) < count) violate("the shards hold different numbers of transfers: " + lastCounts);
-if (count > atMost) violate(count + " transfers took effect, but at most " + atMost + " were committed");
-atLeast = count + 1;
-atMost = count + 1;
+    /// Only the commit proves that the transfer kept its locks, and so saw one state of all
+    /// accounts.
+    public void acknowledged(long nanos) {
+        long count = Collections.max(lastCounts);
+        if (Collections.min(lastCounts) < count)
+            violate("the shards hold different numbers of transfers: " + lastCounts);
+        if (count > atMost)
+            violate(count + " transfers took effect, but at most " + atMost + " were committed");
+        atLeast = count + 1;
+        atMost = count + 1;
         commitNanos.add(nanos);
     }
 

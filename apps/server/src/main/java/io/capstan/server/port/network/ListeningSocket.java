@@ -32,6 +32,7 @@ public final class ListeningSocket {
                                 new ChannelInitializer<SocketChannel>() {
                                     @Override
                                     protected void initChannel(SocketChannel made) {
+                                        Keepalive.watch(made, transport.keepaliveTimeout());
                                         accept.accept(made);
                                     }
                                 });

@@ -102,7 +102,6 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
         int answerBytes = inboundConnections.bounds().answerBytes();
         listener =
                 new ListeningSocket(loops.transport(), loops.connections(), BACKLOG, this::accept)
-                        .connectionOption(ChannelOption.SO_KEEPALIVE, true)
                         .connectionOption(
                                 ChannelOption.WRITE_BUFFER_WATER_MARK,
                                 new WriteBufferWaterMark(answerBytes / 2, answerBytes))

@@ -14,6 +14,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /// The network threads of a process. Its nodes share one thread for liveness messages, so that they
@@ -30,6 +31,20 @@ public final class Transport implements AutoCloseable {
     private final EventLoopGroup liveness = group("capstan-live", 1, handlers);
     private final EventLoopGroup admin = group("capstan-admin", 1, handlers);
     private final NameLookup names = new NameLookup();
+    private final Duration keepaliveTimeout;
+
+    public Transport() {
+        this(Keepalive.DEFAULT_TIMEOUT);
+    }
+
+    /// `keepaliveTimeout`: after how long all ports give up on a vanished host.
+    public Transport(Duration keepaliveTimeout) {
+        this.keepaliveTimeout = keepaliveTimeout;
+    }
+
+    Duration keepaliveTimeout() {
+        return keepaliveTimeout;
+    }
 
     EventLoopGroup group(String name, int threads) {
         return group(name, threads, SlowCores.of(handlers));

@@ -16,6 +16,8 @@ import java.util.regex.Pattern;
 /// @param whole whether the amount is rounded to a whole number of `unit`
 record Amount(Unit unit, boolean whole, double min, double max) implements SettingType {
     static final Amount TIMEOUT = new Amount(Unit.MILLISECONDS, true, 0, Integer.MAX_VALUE);
+    static final Amount SECONDS = new Amount(Unit.SECONDS, true, 0, Integer.MAX_VALUE);
+    static final Amount COUNT = new Amount(Unit.NONE, true, 0, Integer.MAX_VALUE);
     static final Amount STATEMENT_MEMORY = new Amount(Unit.KILOBYTES, true, 64, 1 << 20);
 
     static final Amount LOG_DURATION = new Amount(Unit.MILLISECONDS, true, -1, Integer.MAX_VALUE);

@@ -1,6 +1,7 @@
 package io.capstan.sql.session.setting;
 
 import io.capstan.core.consistency.LevelChoice;
+import io.capstan.core.wire.TcpTimeouts;
 import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.type.TextStyle;
 import io.capstan.sql.type.time.DateStyle;
@@ -30,7 +31,8 @@ public record ParsedSettings(
         long lockTimeoutMillis,
         long idleTimeoutMillis,
         long idleInTransactionTimeoutMillis,
-        long logMinDurationMillis) {
+        long logMinDurationMillis,
+        TcpTimeouts tcpTimeouts) {
 
     private static final Pattern SCHEMA = Pattern.compile("\"((?:[^\"]++|\"\")*+)\"|([^,\\s]+)");
 
@@ -70,7 +72,17 @@ public record ParsedSettings(
                 millis.apply(Setting.LOCK_TIMEOUT),
                 millis.apply(Setting.IDLE_TIMEOUT),
                 millis.apply(Setting.IDLE_IN_TRANSACTION_TIMEOUT),
-                logMinDuration(values.apply(Setting.LOG_MIN_DURATION)));
+                logMinDuration(values.apply(Setting.LOG_MIN_DURATION)),
+                new TcpTimeouts(
+                        integer(Amount.SECONDS, Setting.KEEPALIVES_IDLE, values),
+                        integer(Amount.SECONDS, Setting.KEEPALIVES_INTERVAL, values),
+                        integer(Amount.COUNT, Setting.KEEPALIVES_COUNT, values),
+                        integer(Amount.TIMEOUT, Setting.TCP_USER_TIMEOUT, values)));
+    }
+
+    private static int integer(Amount type, Setting setting, Function<Setting, String> values) {
+        String value = values.apply(setting);
+        return value.equals("0") ? 0 : (int) type.parse(setting, value);
     }
 
     private static TextStyle style(Function<Setting, String> values) {

@@ -201,6 +201,26 @@ public enum Setting implements SettingDefinition {
             "Whether a backslash in '...' is an ordinary character."),
     STATEMENT_TIMEOUT("statement_timeout", "0", DURATION, "How long a statement may run."),
     TEMP_TABLESPACES("temp_tablespaces", "", fixed(""), "There are no tablespaces."),
+    KEEPALIVES_COUNT(
+            "tcp_keepalives_count",
+            "0",
+            Amount.COUNT,
+            "The unanswered probes that end the connection; 0 for the node's default."),
+    KEEPALIVES_IDLE(
+            "tcp_keepalives_idle",
+            "0",
+            Amount.SECONDS,
+            "The silence before the client's host is probed; 0 for the node's default."),
+    KEEPALIVES_INTERVAL(
+            "tcp_keepalives_interval",
+            "0",
+            Amount.SECONDS,
+            "The time between probes of the client's host; 0 for the node's default."),
+    TCP_USER_TIMEOUT(
+            "tcp_user_timeout",
+            "0",
+            DURATION,
+            "How long the client's host may leave data unacknowledged; 0 for the node's default."),
     TIME_ZONE(
             "TimeZone",
             "UTC",

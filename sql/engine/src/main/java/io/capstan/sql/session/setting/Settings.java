@@ -2,6 +2,7 @@ package io.capstan.sql.session.setting;
 
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.core.wire.TcpTimeouts;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.activity.SessionActivity;
@@ -83,6 +84,7 @@ public final class Settings {
         token.use(get(Setting.SESSION_TOKEN));
         atConnection.session().forEach(this::requireRightToBecome);
         chosenByClient.forEach(this::requireRightToSet);
+        reportTcpTimeouts(TcpTimeouts.DEFAULT, current);
         activity.setApplication(get(Setting.APPLICATION_NAME));
         for (Setting setting : Setting.REPORTED)
             client.parameterChanged(setting.sqlName(), get(setting));
@@ -335,6 +337,7 @@ public final class Settings {
     public void restore(Snapshot snapshot) {
         Map<String, String> old = current.effective();
         boolean changesUser = !snapshot.parsed().user().equals(parsed().user());
+        reportTcpTimeouts(parsed().tcpTimeouts(), snapshot);
         current = snapshot;
         if (!get(Setting.SESSION_TOKEN).equals(valueIn(old, Setting.SESSION_TOKEN)))
             token.use(get(Setting.SESSION_TOKEN));
@@ -347,6 +350,11 @@ public final class Settings {
             if (!valueIn(current.effective(), setting).equals(valueIn(old, setting)))
                 client.parameterChanged(setting.sqlName(), get(setting));
         }
+    }
+
+    private void reportTcpTimeouts(TcpTimeouts before, Snapshot after) {
+        if (!after.parsed().tcpTimeouts().equals(before))
+            client.tcpTimeoutsChanged(after.parsed().tcpTimeouts());
     }
 
     /// Undoes SET LOCAL since `before`, as at the end of a function with a SET clause.

@@ -7,7 +7,6 @@ import static io.capstan.sql.session.setting.Unit.BLOCKS;
 import static io.capstan.sql.session.setting.Unit.KILOBYTES;
 import static io.capstan.sql.session.setting.Unit.MILLISECONDS;
 import static io.capstan.sql.session.setting.Unit.NONE;
-import static io.capstan.sql.session.setting.Unit.SECONDS;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -147,12 +146,7 @@ record TuningSetting(String sqlName, String initialValue, SettingType type)
     }
 
     private static Stream<TuningSetting> network() {
-        return Stream.of(
-                integer("client_connection_check_interval", "0", MILLISECONDS, 0, MAX),
-                integer("tcp_keepalives_count", "0", NONE, 0, MAX),
-                integer("tcp_keepalives_idle", "0", SECONDS, 0, MAX),
-                integer("tcp_keepalives_interval", "0", SECONDS, 0, MAX),
-                integer("tcp_user_timeout", "0", MILLISECONDS, 0, MAX));
+        return Stream.of(integer("client_connection_check_interval", "0", MILLISECONDS, 0, MAX));
     }
 
     private static Stream<TuningSetting> switches(String names, String initialValue) {
