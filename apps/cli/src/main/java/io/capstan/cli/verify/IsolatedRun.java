@@ -34,12 +34,9 @@ final class IsolatedRun {
         List<String> command = new ArrayList<>(List.of("unshare", "--net"));
         command.addAll(NodeLaunch.command(jvm, List.of(), "verify"));
         command.addAll(options);
-        int code =
-                ChildProcesses.run(
-                        new ProcessBuilder(ChildProcesses.dyingWithParent(command)),
-                        terminal.out(),
-                        terminal.err());
-        terminal.out().flush();
-        return code;
+        return ChildProcesses.run(
+                new ProcessBuilder(ChildProcesses.dyingWithParent(command)),
+                terminal.out(),
+                terminal.err());
     }
 }

@@ -1,11 +1,10 @@
 package io.capstan.acceptance.process;
 
-import java.util.Optional;
-import io.capstan.verify.live.host.HostNetwork;
-import io.capstan.verify.live.host.Host;
 import io.capstan.client.net.Address;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.verify.live.NodeProcess;
+import io.capstan.verify.live.host.Host;
+import io.capstan.verify.live.host.HostNetwork;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -18,6 +17,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 
 /// A node of a [ProcessCluster]. It keeps its name, ports and data folder over restarts.
@@ -26,14 +26,14 @@ public final class ClusterNode extends NodeProcess {
 
     private final ProcessCluster cluster;
     private final int number;
-private final Address address;
+    private final Address address;
     private List<String> keptOptions = List.of();
 
     ClusterNode(ProcessCluster cluster, int number, Address address) {
         super("n" + number, cluster.folder());
         this.cluster = cluster;
         this.number = number;
-this.address = address;
+        this.address = address;
     }
 
     /// The address of the native port.
@@ -42,7 +42,7 @@ this.address = address;
     }
 
     /// On a host, this process finds the files at `Host.files()` instead.
-public Path data() {
+    public Path data() {
         return cluster.folder().resolve(name());
     }
 
@@ -59,7 +59,7 @@ public Path data() {
         words.addAll(List.of(options));
         if (!words.contains("--data")) words.addAll(List.of("--data", data().toString()));
         if (cluster.host(number).isPresent() && !words.contains("--certs")) words.add("--insecure");
-launch(cluster.builder(number, words));
+        launch(cluster.builder(number, words));
         return this;
     }
 
@@ -76,12 +76,14 @@ launch(cluster.builder(number, words));
 
     public Connection connect() throws SQLException {
         return connectFrom(HostNetwork.CLIENTS);
-}
+    }
 
-/// The number counts only in a cluster with hosts.
-public Connection connectFrom(int host) throws SQLException {
-Optional<Host> from = cluster.host(host);
-return from.isPresent() ? HostSockets.connect(from.get(), jdbcUrl()) : DriverManager.getConnection(jdbcUrl());
+    /// The number counts only in a cluster with hosts.
+    public Connection connectFrom(int host) throws SQLException {
+        Optional<Host> from = cluster.host(host);
+        return from.isPresent()
+                ? HostSockets.connect(from.get(), jdbcUrl())
+                : DriverManager.getConnection(jdbcUrl());
     }
 
     /// Runs a statement on a new connection, and returns its rows with `|` between the columns. An
@@ -108,7 +110,8 @@ return from.isPresent() ? HostSockets.connect(from.get(), jdbcUrl()) : DriverMan
 
     /// The admin port's whole response for a path such as `/metrics`, from its status line on.
     public String admin(String path) {
-        try (Socket socket = cluster.host(HostNetwork.CLIENTS).map(Host::newSocket).orElseGet(Socket::new)) {
+        try (Socket socket =
+                cluster.host(HostNetwork.CLIENTS).map(Host::newSocket).orElseGet(Socket::new)) {
             socket.connect(
                     new InetSocketAddress(address.host(), LocalPorts.adminOf(address.port())));
             socket.setSoTimeout(TIMEOUT_SECONDS * 1_000);

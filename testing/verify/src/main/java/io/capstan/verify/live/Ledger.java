@@ -25,6 +25,10 @@ import java.util.stream.IntStream;
 final class Ledger {
     private static final int MIN_SHARDS = 3;
     private static final int IDS_PER_SHARD = 100;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    /// If a leader has not moved by then, the fault begins anyway.
+    private static final int MAX_POLLS = 50;
 
     /// As long as any bound on service, so that an impatient client hides no request that hangs.
     private static final Duration TIMEOUT = RunSettings.MAX_SERVICE_BOUND;
@@ -99,24 +103,33 @@ final class Ledger {
         }
     }
 
-    /// Asks for a different leader for each shard. Faults gather the leaders on few nodes, and a
-    /// later fault could then hit a link that no transfer needs.
-    void spreadLeaders(Consumer<String> progress) {
+    /// Gives the shards different leaders. Faults gather the leaders on few nodes, and a later
+    /// fault could then hit a link that no transfer needs.
+    void spreadLeaders(Consumer<String> progress) throws InterruptedException {
         try (CapstanClient client =
                 new CapstanClient(cluster.addresses(), ClientOptions.DEFAULT, TIMEOUT)) {
             TableId database = client.table("sql.capstan").id();
             int turn = 0;
             for (ShardDescriptor shard : client.shards()) {
                 if (!shard.table().equals(database)) continue;
-                NodeId leader = shard.members().get(turn++ % shard.members().size()).node();
-                try {
-                    new ClusterJobs(client)
-                            .start(new AdminOperation.MoveLeader(shard.shard(), leader));
-                } catch (CapstanException e) {
-                    progress.accept(
-                            "note: the leader of " + shard.shard() + " stays: " + e.getMessage());
-                }
+                List<NodeId> nodes =
+                        shard.members().stream().map(member -> member.node()).sorted().toList();
+                ClusterJobs jobs = new ClusterJobs(client);
+                awaitEnd(
+                        jobs,
+                        jobs.start(
+                                        new AdminOperation.MoveLeader(
+                                                shard.shard(), nodes.get(turn++ % nodes.size())))
+                                .id());
             }
+        } catch (CapstanException e) {
+            progress.accept("note: some leaders stay where they are: " + e.getMessage());
         }
+    }
+
+    private static void awaitEnd(ClusterJobs jobs, long id) throws InterruptedException {
+        for (int polls = 0;
+                polls < MAX_POLLS && jobs.job(id).filter(job -> job.hasEnded()).isEmpty();
+                polls++) Thread.sleep(POLL_INTERVAL);
     }
 }

@@ -98,9 +98,9 @@ final class ServiceCheck {
         for (int turn = 0;
                 turn < kinds.size() || clock.now() < settings.duration().toNanos();
                 turn++) {
-            if (!kinds.isEmpty()) ledger.spreadLeaders(progress);
             if (!awaitTransfers(CALM_TRANSFERS, "without a fault")) return false;
             if (kinds.isEmpty()) continue;
+            ledger.spreadLeaders(progress);
             boolean isVariant = (settings.seed() + turn / kinds.size()) % 2 == 0;
             if (!play(kinds.get(turn % kinds.size()), isVariant, ended)) return false;
         }

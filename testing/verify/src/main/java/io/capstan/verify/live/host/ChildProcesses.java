@@ -1,5 +1,6 @@
 package io.capstan.verify.live.host;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -45,12 +46,16 @@ public final class ChildProcesses {
         try (ExecutorService copiers = Executors.newCachedThreadPool()) {
             Process process = start(builder);
             process.getOutputStream().close();
-            copiers.execute(() -> process.errorReader().lines().forEach(err::println));
-            process.inputReader().lines().forEach(out::println);
+            copiers.execute(() -> copy(process.errorReader(), err));
+            copy(process.inputReader(), out);
             return process.onExit().join().exitValue();
         } catch (IOException e) {
             throw new HostFailure("run " + builder.command().getFirst(), e);
         }
+    }
+
+    private static void copy(BufferedReader from, PrintWriter to) {
+        from.lines().forEach(line -> to.append(line + System.lineSeparator()).flush());
     }
 
     /// Deletes the folder if this process ends before the returned one is killed. That one has a
