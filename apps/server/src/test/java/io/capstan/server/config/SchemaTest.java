@@ -30,6 +30,7 @@ class SchemaTest {
                     "300ms",
                     "700ms",
                     "3s",
+                    "10s",
                     "2MiB",
                     "json",
                     "region=eu,zone=a",
@@ -115,6 +116,7 @@ class SchemaTest {
                 NodeSettingsFactory.certificates(given),
                 NodeSettingsFactory.keyFile(given),
                 NodeSettingsFactory.scrubBytesPerSecond(given),
+                NodeSettingsFactory.keepaliveTimeout(given),
                 NodeSettingsFactory.logCollector(given));
     }
 
