@@ -1,6 +1,7 @@
 package io.capstan.sql.parser;
 
 import io.capstan.sql.error.SqlException;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// SQL without data: every constant becomes `?`, and comments are left out. Any text may be passed,
@@ -16,11 +17,25 @@ public final class SqlShape {
 
     private static final int TOKENS_OF_OTHERS = 3;
 
+    /// The start of a statement about a table, up to the table's name. No value can stand there.
+    private static final Pattern UP_TO_TABLE =
+            Pattern.compile(
+                    "(?i)(copy|truncate|lock|analy[sz]e|vacuum|cluster|reindex|refresh|(create( unique)? index( NAME){0,5}? on)|((create|alter|drop)( \\w+)? (table|index|view)))"
+                            .concat(
+                                    "( (table|index|only|if|not|exists|concurrently|materialized|view|full|freeze|verbose|analyze|\\([a-z_, ]*\\))(?= ))* NAME(\\.NAME){0,2}")
+                            .replace("NAME", "(?:[\\p{L}\\w$]++|(?:\"[^\"]*+\")++)"));
+
+    private static final int MAX_TOKENS_UP_TO_TABLE = 24;
+
     private SqlShape() {}
 
     public static String ofStatement(String text) {
         String start = of(text, TOKENS_OF_OTHERS);
-        return QUOTES_ITS_VALUES.matcher(start).lookingAt() ? ofExpression(text) : start;
+        if (QUOTES_ITS_VALUES.matcher(start).lookingAt()) return ofExpression(text);
+        String longer = of(text, MAX_TOKENS_UP_TO_TABLE);
+        Matcher table = UP_TO_TABLE.matcher(longer);
+        if (!table.lookingAt()) return start;
+        return table.end() == longer.length() ? longer : table.group() + " …";
     }
 
     public static String ofExpression(String text) {

@@ -26,4 +26,20 @@ class SqlShapeTest {
                 .isEqualTo("SET application_name = …");
         assertThat(SqlShape.ofStatement("DO $$ secret $$")).isEqualTo("DO ?");
     }
+
+    @Test
+    void aStatementAboutATableKeepsItsName() {
+        for (String start :
+                List.of(
+                        "COPY \"public\".\"or ders\"",
+                        "ALTER TABLE ONLY public.orders",
+                        "CREATE UNIQUE INDEX CONCURRENTLY i ON shop.größen",
+                        "create index on t",
+                        "VACUUM (full, analyze) t",
+                        "CREATE UNLOGGED TABLE IF NOT EXISTS t",
+                        "REFRESH MATERIALIZED VIEW totals"))
+            assertThat(SqlShape.ofStatement(start + " WITH (token = secret)"))
+                    .isEqualTo(start + " …");
+        assertThat(SqlShape.ofStatement("TRUNCATE TABLE a.b")).isEqualTo("TRUNCATE TABLE a.b");
+    }
 }
