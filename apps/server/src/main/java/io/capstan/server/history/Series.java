@@ -29,7 +29,8 @@ public enum Series {
     UNHEARD_NODES(Summary.MAX),
     UPTIME_SECONDS(Summary.MAX),
     SINK_LAG_SECONDS(Summary.MAX),
-    BACKUP_AGE_SECONDS(Summary.MAX);
+    BACKUP_AGE_SECONDS(Summary.MAX),
+    MACHINE_LOAD(Summary.MEAN);
 
     /// How several samples become one point. A mean would hide a short incident.
     private enum Summary {

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.lang.management.ManagementFactory;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -100,6 +101,8 @@ public final class SeriesSampler {
     private void addProcess(Map<Series, Double> values) {
         Runtime jvm = Runtime.getRuntime();
         values.put(Series.CORES, (double) jvm.availableProcessors());
+        double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
+        if (load >= 0) values.put(Series.MACHINE_LOAD, load);
         values.put(Series.HEAP_BYTES, (double) (jvm.totalMemory() - jvm.freeMemory()));
         values.put(Series.HEAP_LIMIT_BYTES, (double) jvm.maxMemory());
         values.put(Series.RESIDENT_BYTES, (double) ResidentMemory.bytes());

@@ -21,6 +21,7 @@ const CHARTS = {
   unheard_nodes: ['Nodes that it does not hear', COUNT], without_leader: ['Replicas without a leader', COUNT], leaders: ['Shards that it leads', COUNT],
   median_millis: ['Latency, median', TIME], gc_share: ['Garbage collection', unit(share, 0.1)], connections: ['Connections', COUNT],
   uptime_seconds: ['Time since its start', AGE], backup_age_seconds: ['Age of the backup', AGE], sink_lag_seconds: ['Lag of the slowest sink', AGE],
+  machine_load: ['Load of the machine', unit(load => load.toFixed(1), 1)],
 };
 
 /** @param {import('../app.js').PageProps} props */

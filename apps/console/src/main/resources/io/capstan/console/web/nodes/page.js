@@ -21,7 +21,7 @@ export default function Nodes({ cluster }) {
     <${Failure} error=${error} />
     <${Card} title="Resources" note="from the last ten seconds">
       <${Grid} label="Resources" kind="resources" rows=${nodes.map(node => nodeRow(node, cluster.timeMillis))}
-        columns=${['Node', 'State', 'Processor', 'Heap', 'Process memory', 'Disk', 'Replicas', 'Up for']} />
+        columns=${['Node', 'State', 'Processor', 'Machine load', 'Heap', 'Process memory', 'Disk', 'Replicas', 'Up for']} />
     <//>
     <${Card} title="Regions" note="with the shortest round trips between them">
       <${Grid} label="Regions" columns=${['Region', 'Nodes that answer', 'Replicas', 'Leads', 'Requests/s', ...regions.map(([name]) => `to ${name}`)]}
@@ -41,6 +41,7 @@ function nodeRow(node, timeMillis) {
     html`<a href="#/history?${new URLSearchParams({ node: node.name })}">${node.name}</a> <small>${place(node)}</small>`,
     html`<${Badge} tone=${tone}>${label}<//>${timeMillis - now.time_ms > STALE_MILLIS && html`<${Badge} tone="warn">figures ${age((timeMillis - now.time_ms) / 1000)} old<//>`}`,
     usage(now.processor_share, `of ${plural(now.cores, 'core')}`),
+    now.machine_load > now.cores ? html`<${Badge} tone="warn">${now.machine_load.toFixed(1)}<//>` : now.machine_load?.toFixed(1) ?? '–',
     usage(now.heap_bytes / now.heap_limit_bytes, `of ${size(now.heap_limit_bytes)}`),
     now.resident_bytes ? size(now.resident_bytes) : '–',
     usage(now.disk_used_share, `${size(Math.round(now.disk_bytes * (1 - now.disk_used_share)))} free`),
