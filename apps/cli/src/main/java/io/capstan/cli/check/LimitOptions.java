@@ -2,6 +2,8 @@ package io.capstan.cli.check;
 
 import io.capstan.checker.linearizability.Cancellation;
 import io.capstan.checker.linearizability.CheckLimits;
+import io.capstan.cli.common.DurationConverter;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,9 +27,10 @@ final class LimitOptions {
 
     @Option(
             names = "--time-limit",
-            paramLabel = "SECONDS",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
             description = "Stop with the verdict unknown after this time (default: never).")
-    private @Nullable Double timeLimit;
+    private @Nullable Duration timeLimit;
 
     @Option(
             names = "--step-limit",
@@ -44,7 +47,7 @@ final class LimitOptions {
     CheckLimits limits(UsageError error) {
         if (stepLimit < 1)
             throw error.of("--step-limit", Long.toString(stepLimit), "a positive number");
-        return new CheckLimits(stepLimit, memoryBytes(error), cancellation(error));
+        return new CheckLimits(stepLimit, memoryBytes(error), cancellation());
     }
 
     private long memoryBytes(UsageError error) {
@@ -66,15 +69,13 @@ final class LimitOptions {
         return Math.min(most, Long.parseLong(size.group(1)) << shift);
     }
 
-    private Cancellation cancellation(UsageError error) {
+    private Cancellation cancellation() {
         if (timeLimit == null) {
             return Cancellation.never();
         }
-        if (!(timeLimit >= 0)) {
-            throw error.of("--time-limit", timeLimit.toString(), "seconds");
-        }
+
         long start = System.nanoTime();
-        double nanos = timeLimit * 1e9;
+        long nanos = timeLimit.toNanos();
         return () -> System.nanoTime() - start >= nanos;
     }
 }

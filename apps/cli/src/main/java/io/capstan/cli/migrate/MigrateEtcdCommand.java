@@ -1,5 +1,6 @@
 package io.capstan.cli.migrate;
 
+import io.capstan.cli.common.DurationConverter;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.LoginOptions;
 import io.capstan.cli.common.Terminal;
@@ -48,9 +49,10 @@ final class MigrateEtcdCommand implements Callable<Integer> {
 
     @Option(
             names = "--idle",
-            paramLabel = "SECONDS",
-            description = "End after so long without a change (default: 5).")
-    private int idleSeconds = 5;
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "End after so long without a change (default: 5s).")
+    private Duration idle = Duration.ofSeconds(5);
 
     MigrateEtcdCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -58,12 +60,11 @@ final class MigrateEtcdCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (idleSeconds < 1)
-            throw new ParameterException(spec.commandLine(), "--idle must be at least 1");
+        if (idle.toSeconds() < 1)
+            throw new ParameterException(spec.commandLine(), "--idle must be at least 1s");
         try (JsonEndpoint from = source.open();
                 JsonEndpoint to = target()) {
-            new Migrator(from, to, new SecureRandom().nextLong() | 1, this::say)
-                    .run(Duration.ofSeconds(idleSeconds));
+            new Migrator(from, to, new SecureRandom().nextLong() | 1, this::say).run(idle);
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));

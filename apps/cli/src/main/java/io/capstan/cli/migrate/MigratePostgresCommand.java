@@ -1,5 +1,6 @@
 package io.capstan.cli.migrate;
 
+import io.capstan.cli.common.DurationConverter;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.LoginOptions;
 import io.capstan.cli.common.PasswordInput;
@@ -101,9 +102,10 @@ final class MigratePostgresCommand implements Callable<Integer> {
 
     @Option(
             names = "--max-pause",
-            paramLabel = "SECONDS",
-            description = "How long the switch may hold back writers (default: 5).")
-    private int maxPauseSeconds = 5;
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "How long the switch may hold back writers (default: 5s).")
+    private Duration maxPause = Duration.ofSeconds(5);
 
     @Option(names = "--no-compare", description = "Do not compare the rows of both sides.")
     private boolean skipsComparison;
@@ -133,14 +135,7 @@ final class MigratePostgresCommand implements Callable<Integer> {
         if (aborts) return run(progress, () -> Abort.run(source, target, progress));
         Goal goal =
                 checks ? Goal.CHECK : once ? Goal.CATCH_UP : switches ? Goal.SWITCH : Goal.FOLLOW;
-        var options =
-                new Migration.Options(
-                        goal,
-                        skips,
-                        pgDump,
-                        jobs,
-                        !skipsComparison,
-                        Duration.ofSeconds(maxPauseSeconds));
+        var options = new Migration.Options(goal, skips, pgDump, jobs, !skipsComparison, maxPause);
         var migration =
                 new Migration(
                         source,
@@ -159,8 +154,8 @@ final class MigratePostgresCommand implements Callable<Integer> {
         if (Collections.frequency(List.of(checks, once, switches, aborts), true) > 1)
             throw usage("give only one of --check, --once, --switch and --abort");
         if (jobs < 1 || jobs > MAX_JOBS) throw usage("--jobs must be from 1 to " + MAX_JOBS);
-        if (maxPauseSeconds < 1 || maxPauseSeconds > MAX_PAUSE_SECONDS)
-            throw usage("--max-pause must be from 1 to " + MAX_PAUSE_SECONDS);
+        if (maxPause.toSeconds() < 1 || maxPause.toSeconds() > MAX_PAUSE_SECONDS)
+            throw usage("--max-pause must be from 1s to " + MAX_PAUSE_SECONDS + "s");
         if (PASSWORD.matcher(from).find())
             throw usage(
                     "process lists show a password in the URL; use --from-password-file or PGPASSWORD");
