@@ -22,6 +22,11 @@ public final class RequestLimits {
     /// The longest value, in bytes. Longer ones are refused with `CAP-1402`.
     public static final int MAX_VALUE_BYTES = 1 << 20;
 
+    /// A value and a row of SQL, which stores large ones in chunks.
+    public static final int MAX_SQL_VALUE_BYTES = 64 << 20;
+
+    public static final int MAX_SQL_ROW_BYTES = 128 << 20;
+
     /// The most bytes of keys and values in one request, so that it fits into a frame and an
     /// append. More are refused with `CAP-1402`.
     public static final int MAX_REQUEST_BYTES = 4 << 20;

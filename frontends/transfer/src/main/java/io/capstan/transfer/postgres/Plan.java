@@ -5,6 +5,8 @@ import io.capstan.transfer.postgres.Step.Stage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// What a migration will create at the target, in order, and the schema from which that follows.
 record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
@@ -25,22 +27,24 @@ record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
             var checks = new SourceChecks(source, report);
             checks.checkServer(sessions, skips);
             checks.compareLocale(target, skips);
+            Map<String, List<LongKeys.LongRow>> longRows = new TreeMap<>();
             for (SourceTable table : tables) {
                 progress.show(() -> "checking table " + table.name());
-                checks.checkTable(table);
+                if (checks.checkTable(table))
+                    longRows.put(table.name(), new LongKeys(source).of(table));
             }
             new Sequences(source, target, skips).check(report);
 
             progress.show(() -> "trying the schema in Capstan");
             List<Step> steps = new ArrayList<>(Roles.plan(source, target, skips, report));
             steps.addAll(DatabaseRights.plan(source, target, report));
-            steps.addAll(dump.read(skipped));
+            steps.addAll(MaintainPrivilege.removeFrom(dump.read(skipped), report));
             steps.replaceAll(RefreshSettings.read(source, report)::applyTo);
             reportUnknownNames(given, source, skipped, steps, report);
             steps = skips.remaining(steps, report);
             steps.addAll(suspendTriggers(source, tables, skips));
             steps.sort(Comparator.comparing(Step::stage));
-            steps = new SchemaTrial(target, report).run(steps);
+            steps = new SchemaTrial(target, report).run(steps, longRows);
             report.requireNoProblems();
             progress.say(
                     "checked: "

@@ -3,6 +3,7 @@ package io.capstan.transfer.postgres;
 import io.capstan.transfer.postgres.Step.Stage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Creates the schema at the target in a transaction that it rolls back. So the report says what
@@ -13,6 +14,8 @@ final class SchemaTrial {
     /// There is no such table, function or schema.
     private static final List<String> UNDEFINED = List.of(UNDEFINED_TABLE, "42883", "3F000");
 
+    private static final String LIMIT_EXCEEDED = "54000";
+
     private final Session target;
     private final Report report;
     private boolean lacksTable;
@@ -22,8 +25,9 @@ final class SchemaTrial {
         this.report = report;
     }
 
-    /// Returns the steps that were not refused.
-    List<Step> run(List<Step> steps) {
+    /// Also tries the given rows, by the names of their tables. Returns the steps that were not
+    /// refused.
+    List<Step> run(List<Step> steps, Map<String, List<LongKeys.LongRow>> longRows) {
         target.execute("BEGIN");
         List<Step> created = new ArrayList<>();
         boolean previousFailed = false;
@@ -37,6 +41,7 @@ final class SchemaTrial {
         target.execute("SET LOCAL check_function_bodies = on; SET LOCAL search_path = public");
         for (Step step : created)
             if (step.kind().equals("function") || step.kind().equals("procedure")) checkBody(step);
+        longRows.forEach(this::checkRows);
         target.execute("ROLLBACK");
         return created;
     }
@@ -55,6 +60,24 @@ final class SchemaTrial {
         report.skippableProblem(
                 step.label() + " is refused by " + reason.getMessage() + "; change it",
                 step.name());
+    }
+
+    /// A row without the others may be refused for reasons that say nothing; only a limit counts.
+    private void checkRows(String table, List<LongKeys.LongRow> rows) {
+        for (LongKeys.LongRow row : rows) {
+            MigrationFailure failure = attempt(row.insert()).orElse(null);
+            if (failure == null || !failure.hasState(LIMIT_EXCEEDED)) continue;
+            report.skippableProblem(
+                    "the row of table "
+                            + table
+                            + " with "
+                            + row.label()
+                            + " is refused by "
+                            + failure.getMessage()
+                            + "; shorten all such values, or change the index",
+                    table);
+            return;
+        }
     }
 
     /// Only a note, because the body may rely on a search path or a temporary table.

@@ -1,5 +1,6 @@
 package io.capstan.transfer.postgres;
 
+import io.capstan.core.request.RequestLimits;
 import io.capstan.transfer.postgres.Session.Row;
 import io.capstan.transfer.postgres.SourceTable.Column;
 import java.util.ArrayList;
@@ -8,10 +9,6 @@ import java.util.List;
 /// Finds what in the source's settings, rights and rows stands in the way of a migration. Only
 /// reads.
 final class SourceChecks {
-    /// Capstan's limits.
-    private static final int MAX_VALUE_BYTES = 64 << 20;
-
-    private static final int MAX_ROW_BYTES = 128 << 20;
 
     /// The name of the locale for `--skip`.
     static final String LOCALE_NAME = "lc_collate";
@@ -70,6 +67,7 @@ final class SourceChecks {
 
     private final Session source;
     private final Report report;
+    private int tableProblems;
 
     SourceChecks(Session source, Report report) {
         this.source = source;
@@ -106,7 +104,14 @@ final class SourceChecks {
                     "text will sort by ICU's rules for its language, which treat punctuation otherwise than the C library");
     }
 
-    void checkTable(SourceTable table) {
+    /// Returns whether the table has rows, and nothing stands in their way so far.
+    boolean checkTable(SourceTable table) {
+        int before = tableProblems;
+        reportOn(table);
+        return table.hasRows() && tableProblems == before;
+    }
+
+    private void reportOn(SourceTable table) {
         Row row =
                 source.query(
                                 "SELECT oid::regclass, pg_has_role(relowner, 'USAGE'), row_security_active(oid),"
@@ -156,20 +161,25 @@ final class SourceChecks {
                                 + " WHERE greatest("
                                 + String.join(", ", sizes)
                                 + ") > "
-                                + MAX_VALUE_BYTES
+                                + RequestLimits.MAX_SQL_VALUE_BYTES
                                 + " OR "
                                 + String.join(" + ", sizes)
                                 + " > "
-                                + MAX_ROW_BYTES);
+                                + RequestLimits.MAX_SQL_ROW_BYTES);
         if (rows > 0)
             problem(
                     table,
                     "has "
                             + SqlText.count(rows, "row")
-                            + " above Capstan's limits of 64 MiB for a value and 128 MiB for a row; shorten the values");
+                            + " above Capstan's limits of "
+                            + (RequestLimits.MAX_SQL_VALUE_BYTES >> 20)
+                            + " MiB for a value and "
+                            + (RequestLimits.MAX_SQL_ROW_BYTES >> 20)
+                            + " MiB for a row; shorten the values");
     }
 
     private void problem(SourceTable table, String text) {
+        tableProblems++;
         report.skippableProblem("table " + table.name() + " " + text, table.name());
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.sql.type;
 
+import io.capstan.core.request.RequestLimits;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 
@@ -7,10 +8,10 @@ import io.capstan.sql.error.SqlState;
 /// exceeds one fails with 54000.
 public final class ValueLimits {
     /// Characters of a text, or bytes of a `bytea`.
-    public static final int MAX_LENGTH = 64 << 20;
+    public static final int MAX_LENGTH = RequestLimits.MAX_SQL_VALUE_BYTES;
 
     /// The stored bytes of all values of a row.
-    public static final int MAX_ROW_BYTES = 128 << 20;
+    public static final int MAX_ROW_BYTES = RequestLimits.MAX_SQL_ROW_BYTES;
 
     /// The estimated heap of a record, which can be a whole row of text.
     static final long MAX_RECORD_HEAP_BYTES = 2L * MAX_ROW_BYTES + (1 << 20);

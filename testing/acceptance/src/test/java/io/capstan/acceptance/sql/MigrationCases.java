@@ -92,7 +92,7 @@ abstract class MigrationCases {
                 "DELETE FROM capstan_migration.copies WHERE source_oid = "
                         + source("SELECT 'audit'::regclass::oid"));
 
-        assertThat(migrate(ExitCode.OK, "--switch", "--max-pause=60"))
+        assertThat(migrate(ExitCode.OK, "--switch", "--max-pause=1m"))
                 .contains("copied public.audit", "equal:", "switched:");
         assertThat(source(LEFTOVERS)).isEmpty();
         for (String query :
@@ -146,6 +146,47 @@ abstract class MigrationCases {
         source("ALTER TABLE fine DROP CONSTRAINT fine_pkey");
         assertThat(migrate(ExitCode.FAILED, "--once")).contains("the slot were removed");
         source("UPDATE fine SET id = 3");
+        migrate(ExitCode.OK, "--abort");
+    }
+
+    @Test
+    void aKeyThatOnlyFitsWhenCompressedIsNamedBeforeTheCopy() throws SQLException {
+        source(
+                """
+                CREATE FUNCTION folded(text) RETURNS text IMMUTABLE RETURN lower($1);
+                CREATE TABLE fine (id int PRIMARY KEY, body text);
+                CREATE INDEX ON fine (md5(body)); CREATE INDEX ON fine (body) WHERE id < 7;
+                INSERT INTO fine VALUES (1, repeat('it''s', 900)), (7, repeat('x', 4800));
+                CREATE TABLE bad_plain (id int PRIMARY KEY, body text UNIQUE);
+                CREATE TABLE bad_folded (id int PRIMARY KEY, body text); CREATE INDEX ON bad_folded (folded(body));
+                CREATE TABLE bad_primary (id int, body text PRIMARY KEY);
+                INSERT INTO bad_plain TABLE fine; INSERT INTO bad_folded TABLE fine; INSERT INTO bad_primary TABLE fine
+                """);
+        assertThat(migrate(ExitCode.FAILED, "--check"))
+                .contains(
+                        "found 3 problems",
+                        "bad_plain with id = 7",
+                        "bad_folded with id = 7",
+                        "bad_primary with ctid = '(0,2)'");
+        assertThat(migrate(ExitCode.OK, "--once", "--skip", "public.bad_*")).contains("equal:");
+        migrate(ExitCode.OK, "--abort");
+    }
+
+    @Test
+    void allPrivilegesButOneMoveFromEveryVersion() throws SQLException {
+        source(
+                """
+                CREATE ROLE clerk; CREATE TABLE ledger (id int PRIMARY KEY);
+                GRANT ALL ON ledger TO clerk; REVOKE DELETE ON ledger FROM clerk;
+                ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO clerk;
+                ALTER DEFAULT PRIVILEGES REVOKE TRUNCATE ON TABLES FROM clerk;
+                CREATE TABLE archive (id int PRIMARY KEY);
+                REVOKE SELECT, INSERT, UPDATE, DELETE, REFERENCES, TRIGGER ON archive FROM clerk
+                """);
+        migrate(ExitCode.OK, "--once");
+        String rights =
+                "SELECT has_table_privilege('clerk', t, p)::text FROM unnest('{ledger,archive}'::text[]) t, unnest('{insert,delete}'::text[]) p ORDER BY t, p";
+        assertThat(target(rights)).isEqualTo(source(rights)).contains("true");
         migrate(ExitCode.OK, "--abort");
     }
 
