@@ -163,6 +163,9 @@ public enum Feature {
     /// The SQL types `xml`, `pg_lsn`, `regoper` and `regoperator`, and the extensions `hstore` and
     /// `ltree`. An older node could not read a catalog with them.
     LATER_TYPES(14),
+    /// SQL definitions that call the functions which release 0.4 added. An older node could not use
+    /// their tables and views.
+    LATER_FUNCTIONS(14),
     /// The commit that deletes a range of rows, and its record in a shard.
     CLEARED_RANGES(14),
     /// The row by which schema changes of SQL's tables run side by side. An older node would not
@@ -211,7 +214,10 @@ public enum Feature {
     REDIS(14),
 
     /// Reports on the progress of connections, and relayed frames. An older node would refuse them.
-    LINK_REPORTS(15);
+    LINK_REPORTS(15),
+
+    /// The rows that say which jobs stand still. An older node would not remove them.
+    STANDSTILLS(15);
 
     private final int since;
 

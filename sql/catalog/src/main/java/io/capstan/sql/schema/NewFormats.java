@@ -1,5 +1,6 @@
 package io.capstan.sql.schema;
 
+import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.parser.StoredNames;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
@@ -7,6 +8,8 @@ import io.capstan.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -71,6 +74,35 @@ public final class NewFormats {
                                                 !isOfUser(
                                                         found.group().replaceAll("[:(]", ""),
                                                         catalog)));
+    }
+
+    /// A built-in function of release 0.4 that the entry calls, and did not call before.
+    public static Optional<String> newlyCalledLaterFunction(
+            CatalogEntry entry, SqlCatalog catalog) {
+        SortedSet<String> names = laterFunctions(entry, catalog);
+        if (!names.isEmpty())
+            catalog.entry(entry.oid())
+                    .ifPresent(old -> names.removeAll(laterFunctions(old, catalog)));
+        return names.stream().findFirst();
+    }
+
+    private static SortedSet<String> laterFunctions(CatalogEntry entry, SqlCatalog catalog) {
+        SortedSet<String> names = new TreeSet<>();
+        for (StoredText text : StoredText.in(entry, catalog)) {
+            var _ =
+                    StoredNames.replace(
+                            text.sql(),
+                            (use, name) -> {
+                                if (use == StoredNames.Use.FUNCTION
+                                        && LaterBuiltIns.hasAllFunctions(name.name())
+                                        && (name.schema() == null
+                                                ? !isOfUser(name.name(), catalog)
+                                                : name.schema().equals("pg_catalog")))
+                                    names.add(name.name());
+                                return Optional.empty();
+                            });
+        }
+        return names;
     }
 
     /// Text that is still as its author wrote it names the user's objects without their schema.

@@ -39,6 +39,14 @@ final class TypeRules {
         SqlCatalog catalog = edit.catalog();
         if (NewFormats.hasLaterTypes(entry, catalog))
             edit.database().store().require(Feature.LATER_TYPES, "a definition with this type");
+        if (!edit.database().store().isKnownToAllow(Feature.LATER_FUNCTIONS))
+            NewFormats.newlyCalledLaterFunction(entry, catalog)
+                    .ifPresent(name ->
+                            edit.database()
+                                    .store()
+                                    .require(
+                                            Feature.LATER_FUNCTIONS,
+                                            "a definition with the function " + name));
         if (entry instanceof TypeDefinition type) {
             if (catalog.relation(type.schemaOid(), type.name())
                     .filter(found -> !(found instanceof SequenceDefinition))

@@ -24,6 +24,9 @@ final class LaterTypesTest {
                 "create extension ltree",
                 "create table t (a xml[])",
                 "create domain d as pg_lsn",
+                "create table t (h bigint default hashtextextended('a', 0))",
+                "create view v as select hashtextextended('a', 0)",
+                "create domain d as text check (hashtextextended(value, 0) <> 0)",
                 "create function f(xml) returns int return 1",
                 "create table t (a text check (a::xml is document))"
             })

@@ -60,10 +60,16 @@ final class LaterBuiltInsTest {
         assertAnswers("pg_catalog, information_schema, public, compat");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {13, 14})
-    void itsSchemaChoosesTheBuiltInFunctionAlsoInADefinition(int version) {
-        db.store().setClusterVersion(version);
+    @Test
+    void aNewFunctionNeedsAClusterVersionOfItsOwn() {
+        assertThat(SessionFunctions.CATALOG.definitions().size())
+                .as(
+                        "the functions and operators of 0.4; a definition with a new one must require a Feature, see NewFormats")
+                .isEqualTo(1918);
+    }
+
+    @Test
+    void itsSchemaChoosesTheBuiltInFunctionAlsoInADefinition() {
         String hash = db.rows("select hashtextextended('a', 0)").getFirst();
         db.execute("create table t (a text, h bigint default hashtextextended('a', 0))");
         String shown = "select pg_get_expr(adbin, adrelid) from pg_attrdef";
