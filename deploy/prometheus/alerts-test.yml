@@ -17,16 +17,18 @@ tests:
     promql_expr_test:
       - {eval_time: 20m, expr: 'count_over_time(ALERTS{alertstate="firing"}[20m])', exp_samples: []}
 
-  - name: a broken link is a warning, although all nodes seem alive
+  - name: a broken link and a job that stands still are warnings, although all nodes seem alive
     interval: 1m
     input_series:
-      - {series: 'up{job="capstan", instance="a"}', values: 1x10}
-      - {series: 'capstan_link_broken{job="capstan", instance="a", member="n2"}', values: 1x10}
+      - {series: 'up{job="capstan", instance="a"}', values: 1x12}
+      - {series: 'capstan_link_broken{job="capstan", instance="a", member="n2"}', values: 1x12}
+      - {series: 'capstan_job_stalled{job="capstan", instance="a"}', values: 1x12}
     promql_expr_test:
-      - eval_time: 6m
+      - eval_time: 11m
         expr: count by (alertname) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="CapstanLinkBroken"}', value: 1}
+          - {labels: '{alertname="CapstanJobStandsStill"}', value: 1}
 
   - name: a dead node is a warning, and becomes critical because its shards lack a replica
     interval: 1m

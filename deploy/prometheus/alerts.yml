@@ -170,6 +170,14 @@ groups:
           summary: A full backup of {{ $labels.name }} has been due for {{ $value | humanizeDuration }}.
           description: It fails, is paused, leaves a table out, or still runs. See `capstan backup schedule list`.
 
+      - alert: CapstanJobStandsStill
+        expr: max by (job) (capstan_job_stalled) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} jobs show no progress."
+          description: "`capstan job list` shows since when, and what they wait for."
+
       - alert: CapstanJobNeedsDecision
         expr: max by (job) (capstan_job_needing_decision) > 0
         for: 5m

@@ -2,7 +2,7 @@
 # A sink delivers pgbench's tables to a real Kafka broker, over TLS and SASL. Meanwhile its node is killed, its next node is
 # frozen and comes back as a former runner, the broker is killed for longer than version_age, shards split, a table is truncated,
 # and all nodes are killed. Each change must follow the one before it, and replaying the topics must give the tables.
-# Then a large row and its deletion, a wrong password, and brokers that the nodes do not allow.
+# Then a large row and its deletion, a missing topic, a wrong password, and brokers that the nodes do not allow.
 # The last line is `N passed, N failed[, N skipped]`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
@@ -111,6 +111,11 @@ for statement in "insert into notes values (0, repeat('\"', 900000))" 'delete fr
     topics set bank.public.notes max.message.bytes 4000000
     compare_topics notes
 done
+
+kill_broker
+echo auto.create.topics.enable=false >>"$kafka/settings"
+start_broker
+refused 'has no topic forgotten.public.pgbench_branches' forgotten "${secure[@]}" --sasl SCRAM-SHA-512 --secret-file "$work/password"
 
 echo wrong >"$work/password"
 refused 'Authentication failed' guessing "${secure[@]}" --sasl SCRAM-SHA-512 --secret-file "$work/password"

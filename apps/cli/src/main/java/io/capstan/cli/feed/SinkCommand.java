@@ -10,6 +10,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.job.StandingJobs;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.StandingJob;
+import io.capstan.core.consistency.Durations;
 import io.capstan.core.time.HybridTime;
 import io.capstan.json.JsonObject;
 import io.capstan.sqlstore.sink.SinkDefinition;
@@ -40,8 +41,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class SinkCommand implements Runnable {
-    /// Longer than a sink waits for its target.
-    private static final int START_POLLS = 80;
+    /// Longer than a sink waits for its target to connect, to name its topics and to take a batch.
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(50);
 
     private static final Duration POLL = Duration.ofMillis(250);
 
@@ -107,19 +108,16 @@ public final class SinkCommand implements Runnable {
                                     "created sink "
                                             + sink.name
                                             + " with the topics "
-                                            + String.join(
-                                                    ", ",
-                                                    definition.tables().keySet().stream()
-                                                            .map(definition::topicOf)
-                                                            .toList()));
+                                            + String.join(", ", definition.topics()));
                     return returnsAtOnce ? ExitCode.OK : awaitStart(client, sink.name);
                 });
     }
 
     private int awaitStart(CapstanClient client, String name) {
-        HybridTime start = view(client, name).status().job().checkpoint().reached();
-        for (int i = 0; i < START_POLLS; i++) {
-            StandingJob job = view(client, name).status().job();
+        HybridTime start = SinkView.of(client, name).status().job().checkpoint().reached();
+        long endNanos = client.runtime().monotonicNanos() + START_TIMEOUT.toNanos();
+        while (client.runtime().monotonicNanos() - endNanos < 0) {
+            StandingJob job = SinkView.of(client, name).status().job();
             if (!job.problem().isEmpty()) {
                 terminal.err()
                         .println(
@@ -130,10 +128,16 @@ public final class SinkCommand implements Runnable {
                 return ExitCode.FAILED;
             }
             if (SinkProgress.of(job).delivered() > 0 || job.checkpoint().reached().isAfter(start))
-                break;
+                return ExitCode.OK;
             client.runtime().sleep(POLL);
         }
-        return ExitCode.OK;
+        terminal.err()
+                .println(
+                        "capstan sink create: the sink has reached no checkpoint within "
+                                + Durations.format(START_TIMEOUT)
+                                + ", and goes on trying; follow it with: capstan sink show "
+                                + name);
+        return ExitCode.UNKNOWN;
     }
 
     @Command(
@@ -155,7 +159,7 @@ public final class SinkCommand implements Runnable {
                                 each.lagSeconds() + "s",
                                 each.status().node(),
                                 each.definition().target(),
-                                each.status().job().detail());
+                                each.problem());
                     if (json)
                         sinks.forEach(each ->
                                 terminal.out().println(new JsonObject().putAll(each.facts())));
@@ -174,7 +178,7 @@ public final class SinkCommand implements Runnable {
         return server.withClient(
                 terminal,
                 client -> {
-                    Map<String, Object> facts = view(client, sink.name).facts();
+                    Map<String, Object> facts = SinkView.of(client, sink.name).facts();
                     if (json) terminal.out().println(new JsonObject().putAll(facts));
                     else
                         facts.forEach((name, value) -> {
@@ -279,7 +283,11 @@ public final class SinkCommand implements Runnable {
                                 SinkDefinition.CODEC.encode(
                                         checked(
                                                 server,
-                                                () -> edit.apply(view(jobs.client(), sink.name)))),
+                                                () ->
+                                                        edit.apply(
+                                                                SinkView.of(
+                                                                        jobs.client(),
+                                                                        sink.name)))),
                                 connection));
     }
 
@@ -324,11 +332,6 @@ public final class SinkCommand implements Runnable {
                     terminal.out().println(done + " sink " + sink.name);
                     return ExitCode.OK;
                 });
-    }
-
-    private static SinkView view(CapstanClient client, String name) {
-        return new SinkView(
-                new StandingJobs(client).get(KIND, name), client.runtime().wallMillis());
     }
 
     private static <T> T checked(ServerOptions server, Supplier<T> fromOptions) {

@@ -104,7 +104,8 @@ public final class JobCommand implements Runnable {
                     job.stateText(),
                     job.progress().isEmpty() ? "-" : job.progress(),
                     job.isAutomatic() ? "cluster" : "user",
-                    job.description() + (job.detail().isEmpty() ? "" : "; " + job.detail()));
+                    job.description()
+                            + (job.detailText().isEmpty() ? "" : "; " + job.detailText()));
         return rows.lines();
     }
 

@@ -8,6 +8,7 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.Standstills;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.PolicyChange;
@@ -35,19 +36,28 @@ public record JobView(
         Job.State state,
         String progress,
         String detail,
-        Optional<Job> record) {
+        Optional<Job> record,
+        Optional<Instant> stalledSince) {
+    /// The row of a standstill outlasts a pause or the end by a moment.
+    public JobView {
+        if (state == Job.State.PAUSED || state.compareTo(Job.State.DONE) >= 0)
+            stalledSince = Optional.empty();
+    }
+
     /// All jobs, by number, and then the running changes of policies.
     public static List<JobView> all(ClusterCatalog catalog) {
         RemovalFormatter removals = RemovalFormatter.of(catalog);
+        Standstills standstills = ClusterJobs.standstills(catalog);
         SortedMap<Long, JobView> numbered = new TreeMap<>();
         List<Long> paused = JobKeys.idsUnder(JobKeys.PAUSED, catalog.rows(JobKeys.PAUSED));
         for (JobEntry job : removals.jobs())
             numbered.put(job.id(), of(job, paused.contains(job.id()), removals));
-        for (Job job : ClusterJobs.all(catalog)) numbered.put(job.id(), of(job));
-        return Stream.concat(numbered.values().stream(), alterations(catalog)).toList();
+        for (Job job : ClusterJobs.all(catalog)) numbered.put(job.id(), of(job, standstills));
+        return Stream.concat(numbered.values().stream(), alterations(catalog, standstills))
+                .toList();
     }
 
-    public static JobView of(Job job) {
+    public static JobView of(Job job, Standstills standstills) {
         return new JobView(
                 Long.toString(job.id()),
                 job.kind(),
@@ -57,7 +67,8 @@ public record JobView(
                         ? job.done() + " of " + job.total()
                         : job.done() > 0 ? job.done() + " so far" : "",
                 job.detail(),
-                Optional.of(job));
+                Optional.of(job),
+                standstills.ofJob(job.id()));
     }
 
     static Job.State stateOf(JobEntry job) {
@@ -76,10 +87,11 @@ public record JobView(
                 isPaused && job.isRunning() ? Job.State.PAUSED : stateOf(job),
                 job.isRunning() ? removals.remainingShards(job) + " left" : "",
                 job.detail(),
-                Optional.empty());
+                Optional.empty(),
+                removals.stalledSince(job));
     }
 
-    private static Stream<JobView> alterations(ClusterCatalog catalog) {
+    private static Stream<JobView> alterations(ClusterCatalog catalog, Standstills standstills) {
         List<PolicyChange> running =
                 catalog.rows(CatalogKeys.POLICY_CHANGES).values().stream()
                         .map(PolicyChangeCodec.INSTANCE::decode)
@@ -98,7 +110,8 @@ public record JobView(
                                                 Job.State.RUNNING,
                                                 "",
                                                 catalog.progress(change),
-                                                Optional.empty())));
+                                                Optional.empty(),
+                                                standstills.ofAlteration(table.id()))));
     }
 
     boolean hasEnded() {
@@ -110,7 +123,15 @@ public record JobView(
     }
 
     String stateText() {
+        return state == Job.State.RUNNING && stalledSince.isPresent() ? "stalled" : storedState();
+    }
+
+    private String storedState() {
         return state.name().toLowerCase(Locale.ROOT);
+    }
+
+    String detailText() {
+        return Standstills.describe(detail, stalledSince);
     }
 
     /// `job 7: drain node n3: running, 4 of 13`.
@@ -122,7 +143,7 @@ public record JobView(
                 + ": "
                 + stateText()
                 + (progress.isEmpty() ? "" : ", " + progress)
-                + (detail.isEmpty() ? "" : "; " + detail);
+                + (detailText().isEmpty() ? "" : "; " + detailText());
     }
 
     /// One line for each fact.
@@ -132,7 +153,7 @@ public record JobView(
         facts.row("does", description);
         facts.row("state", stateText());
         if (!progress.isEmpty()) facts.row("progress", progress);
-        if (!detail.isEmpty()) facts.row("detail", detail);
+        if (!detailText().isEmpty()) facts.row("detail", detailText());
         record.ifPresent(job -> {
             if (!job.shards().isEmpty())
                 facts.row(
@@ -156,7 +177,7 @@ public record JobView(
                         .put("job", id.matches("\\d+") ? new JsonObject.Raw(id) : id)
                         .put("work", kind)
                         .put("description", description)
-                        .put("state", stateText())
+                        .put("state", storedState())
                         .put("progress", progress)
                         .put("detail", detail)
                         .put("automatic", isAutomatic())
@@ -170,6 +191,7 @@ public record JobView(
                         .put("shards", job.shards().stream().map(ShardId::value).toList())
                         .put("started", instant(job.started()))
                         .put("updated", instant(job.updated())));
+        stalledSince.ifPresent(time -> json.put("stalled_since", time.toString()));
         return json;
     }
 

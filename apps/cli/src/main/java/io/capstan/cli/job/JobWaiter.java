@@ -8,6 +8,7 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobEntry;
+import io.capstan.core.catalog.Standstills;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -31,7 +32,7 @@ public final class JobWaiter {
     }
 
     public void print(Job job) {
-        print(report(job));
+        print(report(job, Standstills.NONE));
     }
 
     public void print(JobEntry removal) {
@@ -46,8 +47,8 @@ public final class JobWaiter {
         terminal.out().flush();
     }
 
-    private static Report report(Job job) {
-        JobView view = JobView.of(job);
+    private static Report report(Job job, Standstills standstills) {
+        JobView view = JobView.of(job, standstills);
         return new Report(job.state(), view.line(), view.json().toString());
     }
 
@@ -68,7 +69,12 @@ public final class JobWaiter {
                         (begun.hasEnded()
                                         ? Optional.of(begun)
                                         : new ClusterJobs(client).job(begun.id()))
-                                .map(JobWaiter::report));
+                                .map(job ->
+                                        report(
+                                                job,
+                                                job.hasEnded()
+                                                        ? Standstills.NONE
+                                                        : new ClusterJobs(client).standstills())));
     }
 
     public int awaitEnd(JobEntry removal) {

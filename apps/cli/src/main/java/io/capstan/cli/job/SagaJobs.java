@@ -49,6 +49,7 @@ final class SagaJobs {
                 saga.stepsDone() + " of " + saga.steps().size(),
                 (saga.needsDecision() ? "needs a decision: " : "")
                         + saga.detail().replaceAll("\\p{Cc}+", " "),
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -7,6 +7,7 @@ import io.capstan.core.catalog.ClusterSetting;
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.Standstills;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.server.health.ClusterReport;
@@ -15,7 +16,11 @@ import java.util.List;
 import java.util.Optional;
 
 /// What `capstan status` says about jobs, drained nodes and the cluster's settings.
-record JobNotices(List<Job> unfinished, List<String> drained, ClusterSettings settings) {
+record JobNotices(
+        List<Job> unfinished,
+        List<String> drained,
+        ClusterSettings settings,
+        Standstills standstills) {
     static JobNotices of(ClusterCatalog catalog) {
         List<NodeId> drained = ClusterJobs.drainedNodes(catalog);
         List<NodeEntry> nodes = drained.isEmpty() ? List.of() : catalog.nodes();
@@ -26,7 +31,8 @@ record JobNotices(List<Job> unfinished, List<String> drained, ClusterSettings se
                         .map(NodeEntry::name)
                         .sorted()
                         .toList(),
-                ClusterJobs.settings(catalog));
+                ClusterJobs.settings(catalog),
+                ClusterJobs.standstills(catalog));
     }
 
     /// What an operator has to decide, or may want to do.
@@ -75,11 +81,13 @@ record JobNotices(List<Job> unfinished, List<String> drained, ClusterSettings se
     List<String> lines() {
         return unfinished.stream()
                 .filter(job -> !job.needsDecision())
-                .map(job -> JobView.of(job).line())
+                .map(job -> JobView.of(job, standstills).line())
                 .toList();
     }
 
     List<String> json() {
-        return unfinished.stream().map(job -> JobView.of(job).json().toString()).toList();
+        return unfinished.stream()
+                .map(job -> JobView.of(job, standstills).json().toString())
+                .toList();
     }
 }

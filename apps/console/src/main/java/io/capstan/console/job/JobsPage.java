@@ -5,6 +5,7 @@ import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.catalog.BackupState;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.StandingJob;
+import io.capstan.core.catalog.Standstills;
 import io.capstan.node.control.StandingLeases;
 import io.capstan.sqlstore.sink.SinkDefinition;
 import java.time.Duration;
@@ -26,6 +27,7 @@ public record JobsPage(List<Backup> backups, List<Sink> sinks) {
         PAUSED,
         WAITING,
         BEHIND,
+        STALLED,
         BLOCKED
     }
 
@@ -116,7 +118,7 @@ public record JobsPage(List<Backup> backups, List<Sink> sinks) {
                 job.owner(),
                 lease.listed().map(StandingJob::holder).map(sample::nameOf).orElse(""),
                 state(lease, isBehind),
-                job.detail(),
+                Standstills.describe(job.detail(), lease.stalledSince()),
                 job.checkpoint().reached().millis(),
                 job.growth().bytes());
     }
@@ -124,6 +126,7 @@ public record JobsPage(List<Backup> backups, List<Sink> sinks) {
     private static State state(StandingLeases.Lease lease, boolean isBehind) {
         if (lease.isPaused()) return State.PAUSED;
         if (lease.job().detail().startsWith(Job.NEEDS_DECISION)) return State.BLOCKED;
+        if (lease.stalledSince().isPresent()) return State.STALLED;
         if (isBehind) return State.BEHIND;
         return lease.job().detail().isEmpty() ? State.RUNNING : State.WAITING;
     }

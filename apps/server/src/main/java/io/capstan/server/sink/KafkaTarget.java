@@ -14,14 +14,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -44,12 +47,19 @@ final class KafkaTarget implements SinkTarget {
     private final Optional<SSLContext> tls;
     private final Destinations allowed;
     private final String id;
+    private final List<String> topics;
     private @Nullable KafkaProducer<String, @Nullable String> producer;
     private boolean isRepeating;
     private volatile @Nullable String forbiddenBroker;
     private volatile @Nullable String refusedRecord;
 
-    KafkaTarget(SinkConnection to, Optional<SSLContext> tls, Destinations allowed, String id) {
+    KafkaTarget(
+            SinkConnection to,
+            Optional<SSLContext> tls,
+            Destinations allowed,
+            String id,
+            List<String> topics) {
+        this.topics = topics;
         this.to = to;
         this.tls = tls;
         this.allowed = allowed;
@@ -68,8 +78,19 @@ final class KafkaTarget implements SinkTarget {
         try {
             producer = GuardedProducers.create(settings(), this::mayConnect);
             producer.initTransactions();
+            for (String topic : topics) requireTopic(producer, topic);
         } catch (KafkaException failure) {
             throw explain(failure);
+        }
+    }
+
+    /// Brokers that create topics do so now.
+    private void requireTopic(KafkaProducer<?, ?> open, String topic) {
+        try {
+            var _ = open.partitionsFor(topic);
+        } catch (TimeoutException late) {
+            if (!(late.getCause() instanceof UnknownTopicOrPartitionException)) throw late;
+            throw new Failure(Job.NEEDS_DECISION + to + " has no topic " + topic + "; create it");
         }
     }
 
@@ -160,9 +181,10 @@ final class KafkaTarget implements SinkTarget {
         }
     }
 
-    /// If a record fails, so does the commit.
+    /// If a record fails, so does the commit. But the client waits for each record of a deleted
+    /// topic before it fails, so the batch ends at the first.
     private void append(SinkMessage message, @Nullable Integer partition, @Nullable String value) {
-        var _ =
+        Future<RecordMetadata> sent =
                 Objects.requireNonNull(producer)
                         .send(
                                 new ProducerRecord<String, @Nullable String>(
@@ -176,6 +198,7 @@ final class KafkaTarget implements SinkTarget {
                                                         + message.topic()
                                                         + "; raise its max.message.bytes";
                                 });
+        if (sent.state() == Future.State.FAILED) throw new KafkaException(sent.exceptionNow());
     }
 
     private Failure explain(Throwable failure) {

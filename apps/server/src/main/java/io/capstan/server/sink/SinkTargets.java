@@ -16,14 +16,16 @@ public record SinkTargets(Destinations allowed, String cluster) implements SinkT
     @Override
     public SinkTarget of(StandingJob job, Bytes secret) {
         SinkConnection to = SinkConnection.CODEC.decode(secret);
-        if (!SinkDefinition.CODEC.decode(job.definition()).target().equals(to.toString()))
+        SinkDefinition sink = SinkDefinition.CODEC.decode(job.definition());
+        if (!sink.target().equals(to.toString()))
             throw CapstanException.refused(
                     ErrorCode.MALFORMED,
                     "the sink's credentials are for another address; give them again with --to");
         Optional<SSLContext> tls =
                 to.usesTls() ? Optional.of(SinkTls.contextOf(to)) : Optional.empty();
         return to.isKafka()
-                ? new KafkaTarget(to, tls, allowed, "capstan-" + cluster + "-" + job.name())
+                ? new KafkaTarget(
+                        to, tls, allowed, "capstan-" + cluster + "-" + job.name(), sink.topics())
                 : new WebhookTarget(to, tls, allowed, job);
     }
 }

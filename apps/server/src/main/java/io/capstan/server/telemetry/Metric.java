@@ -261,6 +261,11 @@ enum Metric {
             "capstan.job.needing.decision",
             "capstan_job_needing_decision",
             "jobs of the cluster, such as healing, that wait for an operator"),
+    JOBS_STALLED(
+            Kind.GAUGE,
+            "capstan.job.stalled",
+            "capstan_job_stalled",
+            "jobs of the cluster that have shown no progress for a minute"),
     TABLES_NOT_AS_DECLARED(
             Kind.GAUGE,
             "capstan.table.not.as.declared",

@@ -117,6 +117,7 @@ public final class NodeMetrics implements AutoCloseable {
 
     private void registerHostMetrics() {
         catalogGauge(Metric.JOBS_NEEDING_DECISION, CatalogFigures::jobsNeedingDecision);
+        catalogGauge(Metric.JOBS_STALLED, CatalogFigures::stalledJobs);
         catalogGauge(Metric.TABLES_NOT_AS_DECLARED, CatalogFigures::tablesNotAsDeclared);
         hostCounter(Metric.TURNS, HostMetrics::turns);
         hostCounter(Metric.FRAMES, "direction", "in", HostMetrics::framesIn);

@@ -88,6 +88,11 @@ public record StandingJob(
                 : HybridTime.MAX;
     }
 
+    /// Whether its checkpoint should move: it follows changes, or has failed at something.
+    public boolean hasWork() {
+        return !checkpoint.hold.equals(Hold.NONE) || !problem.isEmpty();
+    }
+
     /// The detail of its [Job].
     public String detail() {
         return growth.isOverLimit

@@ -32,6 +32,7 @@ import java.util.function.Supplier;
 /// | [JobSteps] | the steps of every kind of job in [JobKinds], and the jobs that sources propose |
 /// | [NodeRemovals] | the jobs that empty a node and remove it; their rows are older than the others |
 /// | [ClusterUpkeep] | policy changes, the size of the system group, spares, the cluster's version |
+/// | [StandstillWatch] | says which jobs stand still |
 ///
 /// The runner keeps no state that matters: what is left to do follows from the catalog. Every step
 /// can be repeated and is guarded, a member change by the shard's epoch, a change of the system
@@ -65,6 +66,7 @@ public final class JobRunner implements CatalogActor {
     private final StepDefects defects;
     private final CopyJob copies;
     private final JobLeases leases;
+    private final StandstillWatch standstills;
     private boolean leading;
 
     /// `calls`: a session of its own, because its calls can take long. `sources`: those that need
@@ -89,6 +91,7 @@ public final class JobRunner implements CatalogActor {
         removals = new NodeRemovals(catalog, nodes, changes, writes);
         upkeep = new ClusterUpkeep(catalog, self, nodes, members, changes, writes);
         defects = new StepDefects(catalog);
+        standstills = new StandstillWatch(catalog, writes);
         leases = new JobLeases(catalog, self, nodes, writes);
         steps = new JobSteps(catalog, calls, nodes, changes, writes, sources, copies, defects);
     }
@@ -102,6 +105,7 @@ public final class JobRunner implements CatalogActor {
         if (!shard.equals(ShardId.SYSTEM)) return false;
         leading = leader.equals(self);
         changes.reset();
+        standstills.reset();
         copies.reset();
         nodes.reset(leader);
         return hasWork();
@@ -114,7 +118,10 @@ public final class JobRunner implements CatalogActor {
 
     /// Whether this node has a job to run or to answer.
     public boolean hasWork() {
-        return hasWorkAsLeader() || leases.hasWork() || !MoveJob.towards(catalog, self).isEmpty();
+        return hasWorkAsLeader()
+                || (leading && standstills.hasWork())
+                || leases.hasWork()
+                || !MoveJob.towards(catalog, self).isEmpty();
     }
 
     private boolean hasWorkAsLeader() {
@@ -134,6 +141,7 @@ public final class JobRunner implements CatalogActor {
         for (Job move : MoveJob.towards(catalog, self))
             MoveJob.atTarget(catalog, move, disk).ifPresent(next -> steps.save(turn, next));
         leases.advance(turn, steps);
+        if (leading) standstills.advance(turn, steps);
         long pauseNanos = (isBusy() ? PAUSE : LONG_PAUSE).toNanos();
         if (hasWorkAsLeader()) pauseNanos = Math.min(pauseNanos, lead(turn));
         out.schedule(ADVANCE, Duration.ofNanos(pauseNanos));

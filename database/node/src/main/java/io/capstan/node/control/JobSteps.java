@@ -117,6 +117,14 @@ final class JobSteps {
         startProposedJobs(turn);
     }
 
+    long progressWithinStep(Job job) {
+        JobKind kind = kinds.get(job.kind());
+        return kind == null
+                ? 0
+                : defects.attempt(() -> kind.progressWithinStep(job), () -> List.of(job))
+                        .orElse(0L);
+    }
+
     private boolean isReady(Job job, CurrentTime now) {
         Answer last = answers.get(job.id());
         return job.state() != Job.State.PAUSED

@@ -2,11 +2,13 @@ package io.capstan.node.control;
 
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.StandingJob;
+import io.capstan.core.catalog.Standstills;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.control.job.LeasedKind;
 import io.capstan.node.control.job.NewJob;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -17,7 +19,8 @@ import java.util.stream.Stream;
 public final class StandingLeases {
 
     /// `isMine`: this node has the lease, by its copy of the catalog.
-    public record Lease(StandingJob job, Optional<Job> listed, boolean isMine) {
+    public record Lease(
+            StandingJob job, Optional<Job> listed, boolean isMine, Optional<Instant> stalledSince) {
         public boolean isPaused() {
             return listed.filter(row -> row.state() == Job.State.PAUSED).isPresent();
         }
@@ -49,7 +52,11 @@ public final class StandingLeases {
 
     private Lease leaseOf(StandingJob job) {
         Optional<Job> listed = rows().filter(job::isListedAs).findFirst();
-        return new Lease(job, listed, listed.map(StandingJob::holder).equals(Optional.of(self)));
+        return new Lease(
+                job,
+                listed,
+                listed.map(StandingJob::holder).equals(Optional.of(self)),
+                listed.flatMap(row -> Standstills.in(catalog.rows()).ofJob(row.id())));
     }
 
     boolean hasWork() {

@@ -8,6 +8,7 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobCodec;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.RateLimit;
+import io.capstan.core.catalog.Standstills;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation;
@@ -29,6 +30,14 @@ public record ClusterJobs(CapstanClient client) {
         return catalog.rows(JobKeys.JOBS).values().stream()
                 .flatMap(row -> JobCodec.decodeIfKnown(row).stream())
                 .toList();
+    }
+
+    public static Standstills standstills(ClusterCatalog catalog) {
+        return Standstills.in(catalog.rows(Standstills.PREFIX));
+    }
+
+    public Standstills standstills() {
+        return standstills(client.catalog(ReadOptions.DEFAULT));
     }
 
     public static List<NodeId> drainedNodes(ClusterCatalog catalog) {

@@ -76,6 +76,10 @@ public record SinkDefinition(
         return topicPrefix + "." + name.replaceAll("[^A-Za-z0-9._-]", "_");
     }
 
+    public List<String> topics() {
+        return tables.keySet().stream().map(this::topicOf).toList();
+    }
+
     public SinkDefinition withTables(SortedMap<String, Long> next) {
         return new SinkDefinition(
                 target,

@@ -4,7 +4,7 @@ import { size } from '../keyspace/strip.js';
 import { refreshes } from '../sql/query.js';
 import { Badge, Card, Failure, Grid, Heading, Notice, Time, age, capitalize, html } from '../ui.js';
 
-const TONES = { running: 'ok', paused: 'warn', waiting: 'warn', behind: 'bad', blocked: 'bad' };
+const TONES = { running: 'ok', paused: 'warn', waiting: 'warn', behind: 'bad', stalled: 'bad', blocked: 'bad' };
 
 export const useJobs = cluster => useRefreshed(async () => ({ ...(await get('jobs')), nowMillis: cluster.timeMillis }), [], refreshes(cluster));
 

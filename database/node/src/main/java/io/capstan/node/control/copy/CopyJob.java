@@ -210,6 +210,11 @@ public final class CopyJob implements JobKind {
                 withCheckpoint(job, run, now).withDetail(run.lastFailure), copy.at(Stage.COPYING));
     }
 
+    @Override
+    public long progressWithinStep(Job job) {
+        return Checkpoint.of(job).rows();
+    }
+
     private Job withCheckpoint(Job job, Run run, HybridTime now) {
         int shards =
                 catalog.copies()

@@ -14,6 +14,11 @@ public interface JobKind {
     /// The next step of a running job.
     JobStep next(Job job, JobContext context);
 
+    /// A number that changes while the job gets on within one step and one unit of its progress.
+    default long progressWithinStep(Job job) {
+        return 0;
+    }
+
     /// The next step of a job that is being cancelled or is failing. The last one stores
     /// [Job#cancelled].
     default JobStep undo(Job job, JobContext context) {
