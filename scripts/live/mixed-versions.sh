@@ -83,8 +83,8 @@ said "$(cat "$work/raise")"
 
 kill -TERM "${pid[3]}"
 while kill -0 "${pid[3]}" 2>/dev/null; do sleep 0.05; done
-capstan=$old must_not_start n3 "$work/n3" "${native[3]}" 'cluster version 14'
-capstan=$old must_not_start n4 "$work/n4" "$(free_port)" 'cluster version 14'
+capstan=$old must_not_start n3 "$work/n3" "${native[3]}" 'cluster version 15'
+capstan=$old must_not_start n4 "$work/n4" "$(free_port)" 'cluster version 15'
 start_node 3
 await_readiness
 said "n3 runs today's program again"

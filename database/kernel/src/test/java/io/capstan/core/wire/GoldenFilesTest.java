@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// line holds the bytes, the record type, and the value as text. `-Dgolden.rewrite=true` creates
 /// the files of the next release from seeded values; those of past releases are never changed.
 class GoldenFilesTest {
-    private static final String RELEASE = "0.4";
+    private static final String RELEASE = "0.5";
     private static final Path GOLDEN = folder();
 
     static List<CodecCase<?>> families() {
@@ -59,7 +60,7 @@ class GoldenFilesTest {
     @MethodSource("families")
     <T> void everyKindIsInTheFilesOfThisRelease(CodecCase<T> family) throws IOException {
         List<String> kinds =
-                Files.readAllLines(GOLDEN.resolve(RELEASE).resolve(family.name() + ".txt")).stream()
+                Files.readAllLines(newestFolder().resolve(family.name() + ".txt")).stream()
                         .map(line -> line.split(" ", 3)[1])
                         .distinct()
                         .toList();
@@ -73,7 +74,7 @@ class GoldenFilesTest {
     @Test
     void everyFileBelongsToACodec() throws IOException {
         List<String> names = CodecCases.ALL.stream().map(f -> f.name() + ".txt").toList();
-        try (Stream<Path> files = Files.list(GOLDEN.resolve(RELEASE))) {
+        try (Stream<Path> files = Files.list(newestFolder())) {
             assertThat(files.map(f -> f.getFileName().toString())).hasSameElementsAs(names);
         }
     }
@@ -85,6 +86,13 @@ class GoldenFilesTest {
         try (Stream<Path> files = Files.walk(GOLDEN)) {
             assertThat(files.filter(Files::isRegularFile).map(f -> f.getFileName().toString()))
                     .isSubsetOf(names);
+        }
+    }
+
+    /// A release gets a folder only once it changes a codec.
+    private static Path newestFolder() throws IOException {
+        try (Stream<Path> releases = Files.list(GOLDEN)) {
+            return releases.max(Comparator.naturalOrder()).orElseThrow();
         }
     }
 
