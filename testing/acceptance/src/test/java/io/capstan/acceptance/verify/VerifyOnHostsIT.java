@@ -46,6 +46,8 @@ class VerifyOnHostsIT {
         host.remount();
 
         assertThat(file).hasContent("synced");
+        Path relative = Path.of("").toAbsolutePath().relativize(cluster.node(1).data());
+        assertThat(host.shell("cat '" + relative + "/file'")).isEqualTo("synced");
     }
 
     @Test

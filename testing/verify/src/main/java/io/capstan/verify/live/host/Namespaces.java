@@ -37,10 +37,11 @@ final class Namespaces implements AutoCloseable {
 
     /// The command, changed so that it runs inside and dies with this process.
     List<String> enter(List<String> command) {
+        // The working folder is looked up again inside, or relative paths would miss the mounts.
+        String script =
+                "exec nsenter --target=" + pid() + " --net --mount env --chdir=\"$PWD\" \"$@\"";
         return ChildProcesses.dyingWithParent(
-                ChildProcesses.concat(
-                        List.of("nsenter", "--target=" + pid(), "--net", "--mount", "--wd=."),
-                        command));
+                ChildProcesses.concat(List.of("sh", "-c", script, "sh"), command));
     }
 
     /// Runs shell commands inside; returns their output.
