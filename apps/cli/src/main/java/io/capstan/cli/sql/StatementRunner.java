@@ -19,7 +19,7 @@ record StatementRunner(ShellConnection connection, Terminal terminal, OutputForm
     private static final Pattern COPY_OUT = Pattern.compile("copy\\b.*\\bto +stdout\\b");
     private static final Pattern BINARY_COPY = Pattern.compile("copy\\b.*\\bbinary\\b");
     private static final Pattern CHANGES_ROWS = Pattern.compile("(insert|update|delete|with)\\b");
-    private static final List<String> END_OF_DATA = List.of("\\.", "\\.\n", "\\.\r\n");
+    private static final List<String> END_OF_DATA = List.of("\\.", "\\.\n", "\\.\r\n", "\\.\r");
 
     void run(Piece statement, LineSource copyData) throws SQLException, IOException {
         String code = statement.code();
