@@ -133,6 +133,11 @@ final class SessionValues
     }
 
     @Override
+    public Object settingsState() {
+        return context.settings().snapshot().effective();
+    }
+
+    @Override
     public long randomLong() {
         return context.drawn().next(DrawnValues.Source.RANDOM, environment::randomLong);
     }

@@ -61,6 +61,7 @@ public record Subquery(
                         ? earlier
                         : new SubqueryResults(execution.memory().newShare());
         execution.set(resultsSlot, results);
+        results.follow(execution.context().functions().settingsState());
         return results.get(Expressions.evaluate(operands, execution), () -> run(execution));
     }
 

@@ -18,9 +18,21 @@ final class SubqueryResults {
 
     private final Map<List<@Nullable Object>, Optional<Object>> results = new LinkedHashMap<>();
     private final MemoryBudget memory;
+    private Object settings = "";
 
     SubqueryResults(MemoryBudget memory) {
         this.memory = memory;
+    }
+
+    /// Forgets the results that were computed under other settings.
+    void follow(Object presentSettings) {
+        if (!settings.equals(presentSettings)) forget();
+        settings = presentSettings;
+    }
+
+    private void forget() {
+        results.clear();
+        memory.releaseAll();
     }
 
     @Nullable Object get(@Nullable Object[] outerValues, Supplier<@Nullable Object> run) {
@@ -32,10 +44,7 @@ final class SubqueryResults {
         if (known != null) return known.orElse(null);
         Object result = run.get();
         if (Values.isLarge(result)) return result;
-        if (memory.reservedBytes() > Math.min(MAX_BYTES, memory.freeBytes() / 8)) {
-            results.clear();
-            memory.releaseAll();
-        }
+        if (memory.reservedBytes() > Math.min(MAX_BYTES, memory.freeBytes() / 8)) forget();
         memory.reserveHashEntry(outerValues);
         memory.adjust(Values.sizeBytes(result));
         results.put(key, Optional.ofNullable(result));

@@ -16,6 +16,11 @@ public interface FunctionContext extends TypeContext {
         return new SeededRandom();
     }
 
+    /// Equal for as long as no setting changes. Stable functions may read any setting.
+    default Object settingsState() {
+        return "";
+    }
+
     /// Called before a function runs. On the event loop, it lets only cheap ones pass.
     default void beforeCall(FunctionDefinition function) {}
 

@@ -69,3 +69,4 @@ ALTER TABLE pairs ADD FOREIGN KEY (twice) REFERENCES pairs ON UPDATE CASCADE;
 CREATE TABLE archive AS WITH moved AS (DELETE FROM pairs WHERE k = 1 RETURNING k, v) SELECT * FROM moved;
 SELECT * FROM archive UNION ALL SELECT k, v FROM pairs;
 CREATE VIEW moving AS WITH moved AS (DELETE FROM pairs RETURNING k) SELECT * FROM moved;
+SELECT set_config('app.tenant', id::text, true), (SELECT current_setting('app.tenant')::int + base FROM generate_series(1, 1)) FROM (VALUES (1, 0), (2, 0)) tenants (id, base);
