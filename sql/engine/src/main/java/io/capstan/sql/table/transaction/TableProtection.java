@@ -40,7 +40,7 @@ public final class TableProtection {
 
     /// Empty where nobody needs to hear of removals, or the store cannot release single locks.
     Optional<OpenRemovals> openRemovals(TableDefinition table, boolean toAnnounce) {
-        return (toAnnounce ? protectsTables : transaction.isolation == Isolation.READ_COMMITTED)
+        return (protectsTables || !toAnnounce)
                         && TableVersionRow.existsFor(table)
                         && transaction.database().allowsParallelSchemaChanges()
                 ? Optional.of(removals)
