@@ -21,6 +21,9 @@ final class RoutinePrograms {
             drop schema if exists s cascade
             create schema s
             set search_path = s
+            set app.busy = no
+            set app.calls = 0
+            select count(setseed(0.#))
             create table t (k int primary key, v int, w int)
             create index on t (v)
             create table child (k int references t <action>, v int)
@@ -30,9 +33,12 @@ final class RoutinePrograms {
             create function fresh() returns int language sql as 'select (<read>) % 50'
             create function steady() returns int stable language sql as 'select (<read>) % 50'
             create function bump() returns int language plpgsql as $$ begin update counter set n = n + 1; return <reader>; end $$
-            create function attempt(x int) returns int language plpgsql as $$ begin insert into log values (x); return 6 / (<reader> % 3); exception when division_by_zero then return <reader>; end $$
-            create function on_insert() returns trigger language plpgsql as $$ begin <step>; <step>; return new; end $$
-            create function on_change() returns trigger language plpgsql as $$ begin insert into log values (old.*); return coalesce(new, old); end $$
+            create function attempt(x int) returns int language plpgsql as $$ begin insert into log values (x); <point> return 6 / (<reader> % 3); exception when division_by_zero then return <reader>; end $$
+            create function counted() returns int language plpgsql as $$ begin perform set_config('app.calls', (current_setting('app.calls')::int % 40 + 1)::text, <local>); <point> return current_setting('app.calls'); end $$
+            create function guarded() returns int language plpgsql as $$ begin if current_setting('app.busy') = 'yes' then return 0; end if; set local app.busy = yes; update counter set n = n + 1; <point> set local app.busy = no; return 1; end $$
+            create function drawn() returns int language plpgsql as $$ declare x int := floor(random() * 20); begin <point> return x; end $$
+            create function on_insert() returns trigger language plpgsql as $$ begin <step>; <point> <step>; <point> return new; end $$
+            create function on_change() returns trigger language plpgsql as $$ begin insert into log values (old.*); <point> return coalesce(new, old); end $$
             alter table t alter w set default <value>
             alter table t add check (<check>)
             create trigger a <timing> insert on t for each row execute function on_insert()
@@ -69,36 +75,54 @@ final class RoutinePrograms {
 
     private static final Map<String, List<String>> RULES =
             Map.of(
-                    "statement", STATEMENTS.lines().toList(),
+                    "statement",
+                    STATEMENTS.lines().toList(),
                     "action",
-                            List.of(
-                                    "on delete cascade on update cascade",
-                                    "on delete set null",
-                                    "on delete cascade deferrable initially deferred"),
-                    "timing", List.of("before", "after"),
-                    "check", List.of("v <> #", "k < 60 or v <> steady() + #", "w <> #"),
+                    List.of(
+                            "on delete cascade on update cascade",
+                            "on delete set null",
+                            "on delete cascade deferrable initially deferred"),
+                    "timing",
+                    List.of("before", "after"),
+                    "check",
+                    List.of("v <> #", "k < 60 or v <> steady() + #", "w <> #"),
                     "read",
-                            List.of(
-                                    "select count(*) from t",
-                                    "select coalesce(max(v), 0) + 1 from t",
-                                    "select count(*) from t where v > #",
-                                    "select count(*) from log",
-                                    "select n from counter where k = 1"),
-                    "reader", List.of("fresh()", "steady()", "(<read>)"),
-                    "value", List.of("#", "fresh()", "steady()", "bump()", "attempt(#)"),
+                    List.of(
+                            "select count(*) from t",
+                            "select coalesce(max(v), 0) + 1 from t",
+                            "select count(*) from t where v > #",
+                            "select count(*) from log",
+                            "select n from counter where k = 1"),
+                    "reader",
+                    List.of("fresh()", "steady()", "(<read>)"),
+                    "value",
+                    List.of(
+                            "#",
+                            "fresh()",
+                            "steady()",
+                            "bump()",
+                            "attempt(#)",
+                            "counted()",
+                            "guarded()",
+                            "drawn()"),
+                    "local",
+                    List.of("true", "false"),
                     "step",
-                            List.of(
-                                    "null",
-                                    "new.v := <value>",
-                                    "new.v := new.v + 1",
-                                    "new.w := <reader>",
-                                    "insert into log values (new.*)",
-                                    "if <reader> % 7 = 3 then return null; end if",
-                                    "if <reader> = # then raise 'refused'; end if"));
+                    List.of(
+                            "null",
+                            "new.v := <value>",
+                            "new.v := new.v + 1",
+                            "new.w := <reader>",
+                            "insert into log values (new.*)",
+                            "if <reader> % 7 = 3 then return null; end if",
+                            "if <reader> = # then raise 'refused'; end if"));
 
     private final Randomness random;
+    private final boolean raisesNotices;
 
-    RoutinePrograms(Randomness random) {
+    /// With `raisesNotices`, routines tell the client at each `<point>` that they pass.
+    RoutinePrograms(Randomness random, boolean raisesNotices) {
+        this.raisesNotices = raisesNotices;
         this.random = random;
     }
 
@@ -118,12 +142,13 @@ final class RoutinePrograms {
                         "table t order by k",
                         "table child order by k, v",
                         "table log order by k, v, w",
-                        "table counter"));
+                        "table counter",
+                        "show app.calls"));
         return program;
     }
 
     private String expand(String text) {
-        return RULE.matcher(text)
+        return RULE.matcher(text.replace("<point>", raisesNotices ? "raise notice 'here';" : ""))
                 .replaceAll(found -> {
                     List<String> choices =
                             found.group(1) == null ? null : RULES.get(found.group(1));

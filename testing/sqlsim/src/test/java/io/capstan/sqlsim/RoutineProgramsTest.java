@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.capstan.checker.io.PostgresServer;
 import io.capstan.core.random.Randomness;
+import io.capstan.sql.store.KvException;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,8 +21,36 @@ class RoutineProgramsTest extends SimulatedSqlCases {
     private static final long FIRST_SEED = Long.getLong("capstan.programs.seed", 1);
     private static final int COUNT = 4 * Integer.getInteger("capstan.rounds", 1);
 
+    private int abortedStatements;
+
     @Test
     void programsGetTheAnswersOfPostgres() throws Exception {
+        compareWithPostgres(false);
+    }
+
+    @Test
+    void programsGetTheSameAnswersIfTheirFirstAttemptsAreAborted() throws Exception {
+        compareWithPostgres(true);
+        assertThat(abortedStatements).isGreaterThan(10 * COUNT);
+        System.out.println(abortedStatements + " statements were aborted and repeated");
+    }
+
+    /// Lets the store fail at one of the next notices. A conflict repeats the whole statement, and
+    /// a stale snapshot only the innermost one.
+    private void abortSoon(SqlConnection session, Randomness random) {
+        var kind =
+                session.isInBlock() || random.nextBoolean()
+                        ? KvException.Kind.STALE_SNAPSHOT
+                        : KvException.Kind.SERIALIZATION;
+        var noticesLeft = new AtomicInteger(random.below(1 + random.below(4)));
+        session.onNotice(notice -> {
+            if (!notice.message().equals("here") || noticesLeft.getAndDecrement() != 0) return;
+            abortedStatements++;
+            throw new KvException(kind, "aborted by the test");
+        });
+    }
+
+    private void compareWithPostgres(boolean aborts) throws Exception {
         assumeTrue(
                 PostgresServer.isInstalled() || System.getenv("CI") != null,
                 "PostgreSQL is not installed");
@@ -35,12 +65,14 @@ class RoutineProgramsTest extends SimulatedSqlCases {
                         "set default_transaction_isolation = '"
                                 + (seed % 3 == 0 ? "serializable" : "read committed")
                                 + "'");
-                var generator = new RoutinePrograms(new Randomness(seed));
+                var generator = new RoutinePrograms(new Randomness(seed), aborts);
+                Randomness points = new Randomness(seed).stream("aborts");
                 List<String> program = new ArrayList<>(generator.schema());
                 program.addAll(generator.statements());
                 for (int i = 0; i < program.size(); i++) {
                     String expected = reference.run(program.get(i));
                     assertThat(expected).as(program.get(i)).doesNotMatch("42...");
+                    if (aborts) abortSoon(session, points);
                     String actual = answer(new SentStatement(session, program.get(i)));
                     if (actual.equals(expected)) continue;
                     differences.add(
@@ -91,7 +123,7 @@ class RoutineProgramsTest extends SimulatedSqlCases {
     }
 
     private List<String> answers(SqlConnection session, long seed, String... splits) {
-        var generator = new RoutinePrograms(new Randomness(seed));
+        var generator = new RoutinePrograms(new Randomness(seed), false);
         run(session, generator.schema().toArray(String[]::new));
         for (String sql : splits) on(session.process(), () -> session.execute(sql));
         return generator.statements().stream()

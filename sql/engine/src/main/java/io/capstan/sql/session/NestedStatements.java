@@ -19,7 +19,6 @@ import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.transaction.Savepoint;
 import io.capstan.sql.table.transaction.SqlTransaction;
-import io.capstan.sql.table.write.DeferredChecks;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +77,7 @@ final class NestedStatements {
                     "%s CONCURRENTLY cannot be executed from a function",
                     DdlStatements.command(ddl));
         context.deadline().check();
+        if (outlastsRollback(syntax)) context.forbidRepetition();
         boolean wantsSnapshot = !frame.isReadOnly() && StatementPlanner.needsStore(syntax);
         boolean isOuterReading = !context.view().needsNoSnapshot();
         Runnable resume =
@@ -117,12 +117,9 @@ final class NestedStatements {
             Frame frame,
             long maxRows,
             @Nullable List<@Nullable Object[]> rows) {
-        TransactionState state = context.state();
         SqlTransaction transaction = context.transaction();
         Savepoint before = transaction.stateNow();
-        DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
-        long cursors = state.cursors().savepoint();
-        int notices = context.routineNotices().position();
+        var checkpoint = new SessionCheckpoint(context);
         boolean wasRepeatable = context.beginRepeatablePart();
         boolean outerMayRestart = transaction.store().freshness().isRestartAllowed();
         try {
@@ -139,9 +136,7 @@ final class NestedStatements {
                     if (failure.kind() == KvException.Kind.EXPECTATION_FAILED) outdated = failure;
                     else if (failure.kind() != KvException.Kind.STALE_SNAPSHOT) throw failure;
                 }
-                state.cursors().rollbackTo(cursors);
-                state.deferredChecks().rollbackTo(checks);
-                context.routineNotices().rewind(notices);
+                checkpoint.undoAttempt();
                 if (outdated == null) transaction.rollbackTo(before);
                 else if (context.view().needsNoSnapshot()) transaction.recover(before);
                 else if (!transaction.nested().tolerateNewerCatalog(before)) throw outdated;
@@ -266,6 +261,13 @@ final class NestedStatements {
         for (ResultColumn column : columns)
             fields.add(new SqlType.Field(column.name(), column.type()));
         return SqlType.record(fields);
+    }
+
+    private static boolean outlastsRollback(Statement syntax) {
+        return syntax instanceof Command.Fetch
+                || syntax instanceof Command.CloseCursor
+                || syntax instanceof Command.Prepare
+                || syntax instanceof Command.Deallocate;
     }
 
     private static boolean changesSession(Statement syntax) {

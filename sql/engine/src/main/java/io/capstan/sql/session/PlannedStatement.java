@@ -379,6 +379,8 @@ final class PlannedStatement implements PreparedStatement {
     }
 
     private Plan planning(Supplier<Plan> work) {
+        // A routine's PREPARE is a part of the running statement, and must not begin another.
+        if (context.routines().isRunning()) return work.get();
         context.deadline().start();
         try {
             return session.runner().run(StatementRunner.Mode.PLANNING, work);

@@ -130,7 +130,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
                         new AdvisoryLocks(database, sessionBits),
                         new SessionNotifications(
                                 database, environment, deadline.client(), sessionBits),
-                        new PendingRoles(roles, this));
+                        new PendingRoles(roles, this),
+                        () -> new SessionCheckpoint(this));
         this.sequences = new Sequences(database, blocks);
         this.drawn = new DrawnValues(deadline);
         this.accounting = new MemoryAccounting(environment.memory(), state);
@@ -524,6 +525,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public Sequences sequences() {
         deadline.requireThread(); // no rollback returns a value
+        return sequences;
+    }
+
+    /// For what draws no value.
+    Sequences sequencesOnLoop() {
         return sequences;
     }
 

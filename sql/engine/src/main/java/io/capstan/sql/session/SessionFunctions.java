@@ -142,6 +142,7 @@ final class SessionFunctions {
         SessionContext context = context(call);
         SequenceDefinition sequence = sequence(call, "w");
         context.requireSameDatabase();
+        context.forbidRepetition();
         context.sequences().set(sequence, new SequenceCounter(call.int8(1), called));
         if (context.sequences().isLocal(sequence))
             NodeRefresh.announce(context, LocalSequences.Change.VOIDS_VALUES);

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// SET, RESET and SHOW.
 record SettingCommands(SessionContext context) {
     void set(Command.Set set) {
-        if (set.local()) TransactionCommands.warnOutsideBlock(context, "SET LOCAL");
+        if (set.local() && !context.routines().isRunning())
+            TransactionCommands.warnOutsideBlock(context, "SET LOCAL");
         context.settings().set(set.name(), set.values().isEmpty() ? null : value(set), set.local());
     }
 

@@ -6,7 +6,6 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.transaction.Savepoint;
 import io.capstan.sql.table.transaction.SqlTransaction;
-import io.capstan.sql.table.write.DeferredChecks;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -48,8 +47,7 @@ final class StatementRunner {
     record Begun(
             Mode mode,
             boolean first,
-            DeferredChecks.Savepoint checks,
-            long cursors,
+            SessionCheckpoint session,
             SqlTransaction transaction,
             Savepoint before) {}
 
@@ -80,22 +78,20 @@ final class StatementRunner {
         boolean first = state.started() == null;
         context.routineNotices().beginStatement();
         context.drawn().forget();
-        DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
-        long cursors = state.cursors().savepoint();
         state.advisoryLocks().beginStatement();
+        var session = new SessionCheckpoint(context);
         SqlTransaction transaction = state.start(mode);
         transaction.levels().beginStatement();
         Savepoint before = transaction.beginStatement(state.isInBlock());
         context.beginAttempt(true);
-        return new Begun(mode, first, checks, cursors, transaction, before);
+        return new Begun(mode, first, session, transaction, before);
     }
 
     /// Undoes what a suspended statement has done, except for its reads and locks.
     void rewind(Begun begun) {
         begun.transaction().rewind(begun.before());
         context.drawn().rewind();
-        state.cursors().rollbackTo(begun.cursors());
-        state.deferredChecks().rollbackTo(begun.checks());
+        begun.session().undoAttempt();
         context.beginAttempt(true);
     }
 
@@ -143,8 +139,7 @@ final class StatementRunner {
         boolean wasStale = false;
         for (int attempt = 1, restarts = 0; ; ) {
             if (attempt > 1 || restarts > 0) {
-                state.cursors().rollbackTo(begun.cursors());
-                state.advisoryLocks().undoStatement();
+                begun.session().undoAttempt();
                 context.drawn().rewind();
                 transaction = state.start(begun.mode());
                 before = transaction.beginStatement(state.isInBlock());
@@ -165,7 +160,6 @@ final class StatementRunner {
                 boolean hasOtherRoute = transaction.levels().leaveRoute(failure);
                 if (!hasOtherRoute && !failure.isConflict()) throw failure;
                 state.cursors().abandonRunning();
-                state.deferredChecks().rollbackTo(begun.checks());
                 if (hasOtherRoute) {
                     transaction.rollbackTo(before);
                 } else if (failure.kind() == KvException.Kind.STALE_SNAPSHOT) {

@@ -19,6 +19,7 @@ import io.capstan.sql.type.RowVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The transaction of a session: implicit, in a block, or failed.
@@ -29,12 +30,7 @@ final class TransactionState {
     /// With more savepoints that are not released, SAVEPOINT fails with 54000.
     private static final int MAX_SAVEPOINTS = 100_000;
 
-    private record NamedSavepoint(
-            String name,
-            Savepoint data,
-            DeferredChecks.Savepoint checks,
-            long cursors,
-            Settings.Snapshot settings) {}
+    private record NamedSavepoint(String name, Savepoint data, SessionCheckpoint session) {}
 
     private final Database database;
     private final SessionStatistics statistics;
@@ -48,6 +44,7 @@ final class TransactionState {
     private final SagaStarts sagas = new SagaStarts();
     private final SessionNotifications notifications;
     private final PendingRoles roles;
+    private final Supplier<SessionCheckpoint> checkpoints;
     private TransactionStatus status = TransactionStatus.IDLE;
     private DeferredChecks deferredChecks = new DeferredChecks();
     private @Nullable SqlTransaction started;
@@ -64,7 +61,9 @@ final class TransactionState {
             StatementDeadline deadline,
             AdvisoryLocks advisoryLocks,
             SessionNotifications notifications,
-            PendingRoles roles) {
+            PendingRoles roles,
+            Supplier<SessionCheckpoint> checkpoints) {
+        this.checkpoints = checkpoints;
         this.notifications = notifications;
         this.roles = roles;
         this.cursors =
@@ -305,13 +304,11 @@ final class TransactionState {
                 new NamedSavepoint(
                         name,
                         start(StatementRunner.Mode.ONE_OF_SEVERAL).savepoint(),
-                        deferredChecks.savepoint(),
-                        cursors.savepoint(),
-                        settings.snapshot()));
+                        checkpoints.get()));
     }
 
     void release(String name) {
-        settings.restoreReadOnly(savepoints.get(indexOf(name)).settings());
+        settings.restoreReadOnly(savepoints.get(indexOf(name)).session().settings());
         savepoints.subList(indexOf(name), savepoints.size()).clear();
     }
 
@@ -325,16 +322,15 @@ final class TransactionState {
 
     /// Returns to the modes that the transaction had outside all savepoints.
     void forgetModesOfSavepoints() {
-        if (!savepoints.isEmpty()) settings.restoreReadOnly(savepoints.getFirst().settings());
+        if (!savepoints.isEmpty())
+            settings.restoreReadOnly(savepoints.getFirst().session().settings());
     }
 
     void rollbackTo(String name) {
         savepoints.subList(indexOf(name) + 1, savepoints.size()).clear();
         NamedSavepoint savepoint = savepoints.getLast();
-        cursors.rollbackTo(savepoint.cursors());
+        savepoint.session().rollBack();
         Objects.requireNonNull(started).rollbackToNamed(savepoint.data());
-        deferredChecks.rollbackTo(savepoint.checks());
-        settings.restore(savepoint.settings());
         status = TransactionStatus.IN_BLOCK;
     }
 

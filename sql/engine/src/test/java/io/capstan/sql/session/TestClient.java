@@ -19,9 +19,13 @@ public final class TestClient implements SqlClient {
     public final StringBuilder copyOut = new StringBuilder();
     public volatile boolean cancelled;
 
+    /// Runs in the middle of the statement that raises a notice.
+    public Runnable onNotice = () -> {};
+
     @Override
     public void notice(Notice notice) {
         notices.add(notice);
+        onNotice.run();
     }
 
     @Override

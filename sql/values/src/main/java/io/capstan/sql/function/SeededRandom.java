@@ -5,25 +5,35 @@ package io.capstan.sql.function;
 public final class SeededRandom {
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
-    private long first;
-    private long second;
+    public record State(long first, long second) {}
+
+    private State state = new State(0, 0);
+
+    public State state() {
+        return state;
+    }
+
+    public void restore(State earlier) {
+        state = earlier;
+    }
 
     public boolean hasSeed() {
-        return first != 0 || second != 0;
+        return state.first != 0 || state.second != 0;
     }
 
     /// The seed is between -1 and 1.
     public void setSeed(double seed) {
         long bits = (long) (((1L << 52) - 1) * seed);
-        first = mix(bits + GOLDEN_RATIO);
-        second = mix(bits + GOLDEN_RATIO + GOLDEN_RATIO);
+        state = new State(mix(bits + GOLDEN_RATIO), mix(bits + GOLDEN_RATIO + GOLDEN_RATIO));
     }
 
     public double next() {
-        long result = Long.rotateLeft(first * 5, 7) * 9;
-        long both = first ^ second;
-        first = Long.rotateLeft(first, 24) ^ both ^ (both << 16);
-        second = Long.rotateLeft(both, 37);
+        long result = Long.rotateLeft(state.first * 5, 7) * 9;
+        long both = state.first ^ state.second;
+        state =
+                new State(
+                        Long.rotateLeft(state.first, 24) ^ both ^ (both << 16),
+                        Long.rotateLeft(both, 37));
         return (double) (result >>> 12) * 0x1p-52;
     }
 

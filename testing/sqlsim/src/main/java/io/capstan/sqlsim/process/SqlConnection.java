@@ -6,6 +6,7 @@ import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.notification.Notification;
 import io.capstan.sql.type.SqlType;
@@ -40,6 +41,7 @@ public final class SqlConnection {
     private final Map<String, PreparedStatement> prepared = new TreeMap<>();
     private boolean mayHoldLocks;
     private boolean offers;
+    private Consumer<Notice> notices = _ -> {};
     private long completedOnLoop;
 
     /// If it `prepares`, it keeps statements with parameters across schema changes, as JDBC does.
@@ -54,7 +56,14 @@ public final class SqlConnection {
         this.number = number;
         this.prepares = prepares;
         this.trace = trace;
-        session = process.open(database, new SilentClient(() -> false));
+        session =
+                process.open(
+                        database, new SilentClient(() -> false, notice -> notices.accept(notice)));
+    }
+
+    /// The receiver runs in the middle of the statement.
+    public void onNotice(Consumer<Notice> receiver) {
+        notices = receiver;
     }
 
     /// From now on it offers its statements on the event loop first.

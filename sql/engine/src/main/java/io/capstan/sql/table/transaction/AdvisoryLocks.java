@@ -40,7 +40,6 @@ public final class AdvisoryLocks {
     /// How often a session has taken a lock in one mode.
     private static final class Count {
         long inSession;
-        long beforeStatement;
         boolean inTransaction;
     }
 
@@ -82,6 +81,9 @@ public final class AdvisoryLocks {
     private final AdvisoryOwners owners;
 
     private final Map<Bytes, HeldLock> held = new LinkedHashMap<>();
+
+    /// The counts that the running statement has raised for the session, once for each time.
+    private final List<Count> raisedInStatement = new ArrayList<>();
 
     /// `token` tells this session from all others.
     public AdvisoryLocks(Database database, long token) {
@@ -140,8 +142,13 @@ public final class AdvisoryLocks {
         else if (mode == LockMode.EXCLUSIVE && !strengthen(name, lock, waits)) return false;
 
         if (lock == null) return false;
-        if (scope == Scope.SESSION) lock.count(mode).inSession++;
-        else lock.count(mode).inTransaction = true;
+        Count count = lock.count(mode);
+        if (scope == Scope.SESSION) {
+            count.inSession++;
+            raisedInStatement.add(count);
+        } else {
+            count.inTransaction = true;
+        }
         return true;
     }
 
@@ -201,16 +208,19 @@ public final class AdvisoryLocks {
     }
 
     public void beginStatement() {
-        for (HeldLock lock : held.values()) {
-            for (Count count : lock.counts()) count.beforeStatement = count.inSession;
-            lock.confirmedInStatement = false;
-        }
+        raisedInStatement.clear();
+        for (HeldLock lock : held.values()) lock.confirmedInStatement = false;
     }
 
-    /// Takes back what a statement has locked, before it is repeated. It has unlocked nothing.
-    public void undoStatement() {
-        for (HeldLock lock : held.values())
-            for (Count count : lock.counts()) count.inSession = count.beforeStatement;
+    /// How often the running statement has taken a lock for the session.
+    public int takenInStatement() {
+        return raisedInStatement.size();
+    }
+
+    /// Takes back the later ones, before a repetition. Nothing was unlocked since.
+    public void undoSince(int taken) {
+        if (raisedInStatement.size() <= taken) return;
+        while (raisedInStatement.size() > taken) raisedInStatement.removeLast().inSession--;
         releaseUnused();
     }
 

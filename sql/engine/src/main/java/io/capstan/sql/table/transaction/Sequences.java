@@ -43,8 +43,7 @@ public final class Sequences {
     private final SequenceTickets tickets;
     private final Map<Integer, Block> reserved = new LinkedHashMap<>();
     private final Map<Integer, Long> blockSizeInStatement = new LinkedHashMap<>();
-    private final Map<Integer, Long> currentValues = new LinkedHashMap<>();
-    private int lastUsedOid;
+    private CurrentValues current = CurrentValues.NONE;
 
     public Sequences(Database database, SequenceBlocks ofNode) {
         this.ofNode = ofNode;
@@ -71,8 +70,7 @@ public final class Sequences {
 
     /// Makes the value that of `currval`, and returns it.
     public long use(SequenceDefinition sequence, long value) {
-        currentValues.put(sequence.oid(), value);
-        lastUsedOid = sequence.oid();
+        current = current.with(sequence.oid(), value, sequence.oid());
         return value;
     }
 
@@ -93,7 +91,7 @@ public final class Sequences {
     }
 
     public long currentValue(SequenceDefinition sequence) {
-        Long value = currentValues.get(sequence.oid());
+        Long value = current.of(sequence.oid());
         if (value != null) return value;
         throw SqlErrors.of(
                 SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -103,11 +101,19 @@ public final class Sequences {
 
     /// That of [#lastValue].
     public int lastUsedOid() {
-        return lastUsedOid;
+        return current.lastOid;
+    }
+
+    public CurrentValues current() {
+        return current;
+    }
+
+    public void restore(CurrentValues earlier) {
+        current = earlier;
     }
 
     public long lastValue() {
-        Long value = currentValues.get(lastUsedOid);
+        Long value = current.of(current.lastOid);
         if (value != null) return value;
         throw new SqlException(
                 SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -130,7 +136,8 @@ public final class Sequences {
             database.temporary().setCounter(sequence, counter);
         else database.runSeparately(separate -> write(separate, sequence, counter));
         ofNode.discard(database, sequence);
-        if (counter.called()) currentValues.put(sequence.oid(), counter.lastValue());
+        if (counter.called())
+            current = current.with(sequence.oid(), counter.lastValue(), current.lastOid);
     }
 
     public SequenceCounter read(SequenceDefinition sequence) {
@@ -198,7 +205,7 @@ public final class Sequences {
     /// `DISCARD SEQUENCES`.
     public void forget() {
         reserved.clear();
-        currentValues.clear();
+        current = CurrentValues.NONE;
     }
 
     private Block reserve(SequenceDefinition sequence, long wanted, @Nullable KvTransaction open) {
