@@ -30,6 +30,20 @@ tests:
           - {labels: '{alertname="CapstanLinkBroken"}', value: 1}
           - {labels: '{alertname="CapstanJobStandsStill"}', value: 1}
 
+  - name: damage is a warning, and critical if no refill follows
+    interval: 1m
+    input_series:
+      - {series: 'up{job="capstan", instance="a"}', values: 1x20}
+      - {series: 'capstan_storage_last_damage_timestamp_seconds{job="capstan", instance="a"}', values: 1x20}
+      - {series: 'capstan_storage_last_damage_timestamp_seconds{job="capstan", instance="b"}', values: 0x20}
+      - {series: 'capstan_storage_awaited_refills{job="capstan", instance="a"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 18m
+        expr: count by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="CapstanStoreDamaged"}', value: 1}
+          - {labels: '{alertname="CapstanRefillStuck"}', value: 1}
+
   - name: a dead node is a warning, and becomes critical because its shards lack a replica
     interval: 1m
     input_series:

@@ -226,6 +226,28 @@ groups:
             The log event capstan.replica.stopped says why. If `capstan status` continues to name them, start another
             node and run `capstan node replace OLD --with NEW`.
 
+      - alert: CapstanRefillStuck
+        expr: capstan_storage_awaited_refills > 0 and changes(capstan_storage_awaited_refills[15m]) == 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} replicas on {{ $labels.instance }} have lost data, and were not refilled."
+          description: "`capstan status` names them, and says whether they need `capstan recover`."
+
+      - alert: CapstanStoreDamaged
+        expr: time() - (capstan_storage_last_damage_timestamp_seconds > 0) < 24 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has repaired damage in its store."
+          description: Check its disk. If this happens again, start another node and run `capstan node replace OLD --with NEW`.
+
+      - alert: CapstanScrubOverdue
+        expr: time() - (capstan_storage_last_scrub_timestamp_seconds > 0) > 14 * 24 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: The store of {{ $labels.instance }} has not been verified for two weeks.
+          description: Raise storage.scrub_rate, or look in the log for a file that the scrub cannot open.
+
       - alert: CapstanRowsRestored
         expr: increase(capstan_replication_rows_mended_total[1h]) > 0
         labels: {severity: warning}

@@ -187,7 +187,13 @@ public record SqlPlan(
     @Override
     public boolean tolerates(FaultKind kind) {
         return programs != Programs.CONVERSIONS
-                || !List.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.RESTORE).contains(kind);
+                || !List.of(
+                                FaultKind.WIPE,
+                                FaultKind.ROT,
+                                FaultKind.STORE_ROT,
+                                FaultKind.SHORT_LOG,
+                                FaultKind.RESTORE)
+                        .contains(kind);
     }
 
     @Override

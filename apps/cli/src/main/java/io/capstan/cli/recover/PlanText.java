@@ -47,7 +47,10 @@ record PlanText(PlanSummary plan) {
                             + " are rolled back unless their deciding shard has the commit, or all their shards have voted for them.");
         if (plan.tables().stream()
                 .anyMatch(each ->
-                        !each.leaderless() && (each.behind() > 0 || !each.empty().isEmpty())))
+                        !each.leaderless()
+                                && (each.behind() > 0
+                                        || !each.empty().isEmpty()
+                                        || !each.damaged().isEmpty())))
             lines.add(
                     "Where writes are lost, a transaction over several shards may remain in part.");
         return lines;
@@ -73,6 +76,13 @@ record PlanText(PlanSummary plan) {
                                     .map(KeyRange::toString)
                                     .collect(Collectors.joining(" "))
                             + ", which no survivor has");
+        if (!table.damaged().isEmpty())
+            parts.add(
+                    "DAMAGED: rows in "
+                            + table.damaged().stream()
+                                    .map(KeyRange::toString)
+                                    .collect(Collectors.joining(" "))
+                            + " may be missing or outdated");
         if (table.behind() > 0)
             parts.add(
                     table.lastWrite()

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         name = "recover",
         mixinStandardHelpOptions = true,
         description = {
-            "Rebuild a cluster whose majority is lost for good.",
+            "Rebuild a cluster whose majority is lost or damaged.",
             "Works on the folders of the stopped survivors, and removes all other nodes.",
             "It first shows what may be lost, and asks."
         },

@@ -17,7 +17,7 @@ public record ClusterProblems(List<String> problems) {
                     .map(ClusterProblems::disk)
                     .ifPresent(problems::add);
             node.report().map(ClusterProblems::brokenLinks).ifPresent(problems::addAll);
-            node.lostReplicas().forEach(lost -> problems.add(lost(node, lost)));
+            node.lostReplicas().forEach(lost -> problems.add(lost(node, lost, report)));
             for (NodeReport.ReplicaReport replica : node.replicaReports())
                 if (!replica.failure().isEmpty() && !isLost(node, replica))
                     problems.add(failed(node, replica));
@@ -64,7 +64,18 @@ public record ClusterProblems(List<String> problems) {
                 + ": it accepts no writes; free space there, delete rows or drop tables";
     }
 
-    private static String lost(ClusterReport.Node node, NodeReport.LostReport lost) {
+    private static String lost(
+            ClusterReport.Node node, NodeReport.LostReport lost, ClusterReport report) {
+        if (report.shards().stream()
+                .noneMatch(shard ->
+                        shard.id() == lost.shard() && !shard.missesLeader() && shard.working() > 1))
+            return "s"
+                    + lost.shard()
+                    + " on "
+                    + node.name()
+                    + " is closed: "
+                    + lost.why()
+                    + ". Too few other replicas work: start those that are down; if it stays closed, stop all nodes and run capstan recover, which saves what is left";
         return "s"
                 + lost.shard()
                 + " on "

@@ -8,6 +8,8 @@ enum LogEventKind {
     NODE_READY("node.ready", Level.INFO, "the node has recovered and listens"),
     NODE_WAITS("node.waits", Level.WARNING, "the starting node waits for other nodes to accept it"),
     NODE_OUTDATED("node.outdated", Level.WARNING, "the node's data folder is an old copy"),
+    LOG_DAMAGED(
+            "log.damaged", Level.WARNING, "the node has found its log torn, damaged or shortened"),
     NODE_STOPS(
             "node.stops", Level.INFO, "the node is shutting down and hands over its leaderships"),
     NODE_FAILED("node.failed", Level.ERROR, "the node's data path has stopped permanently"),

@@ -19,6 +19,7 @@ import io.capstan.kernel.trace.TraceStage;
 import io.capstan.node.actor.HostObserver;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,9 @@ import java.util.function.Consumer;
 ///
 /// Runs on the host's thread and never blocks.
 final class NodeObserver implements HostObserver {
+    /// Earlier findings about a damaged log are left out of its message.
+    private static final int MAX_FINDINGS = 20;
+
     private static final long MICROS_A_SECOND = 1_000_000;
     private static final long NANOS_A_MICRO = 1_000;
 
@@ -96,6 +100,16 @@ final class NodeObserver implements HostObserver {
     @Override
     public void linkRecovered(String peer) {
         log.log(LogEvent.of(LogEventKind.LINK_RECOVERED, "the link to " + peer + " works again"));
+    }
+
+    @Override
+    public void logDamaged(List<String> findings) {
+        List<String> last =
+                findings.subList(Math.max(0, findings.size() - MAX_FINDINGS), findings.size());
+        log.log(
+                LogEvent.of(
+                        LogEventKind.LOG_DAMAGED,
+                        "the log was not whole: " + String.join("; ", last)));
     }
 
     @Override

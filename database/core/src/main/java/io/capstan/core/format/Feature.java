@@ -217,7 +217,10 @@ public enum Feature {
     LINK_REPORTS(15),
 
     /// The rows that say which jobs stand still. An older node would not remove them.
-    STANDSTILLS(15);
+    STANDSTILLS(15),
+
+    /// A replica whose state is damaged asks its peers for theirs. An older node would not answer.
+    STATE_FETCHES(15);
 
     private final int since;
 

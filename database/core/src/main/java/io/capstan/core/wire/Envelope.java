@@ -112,6 +112,12 @@ public record Envelope(
     /// A frame that takes a way around a broken link.
     public static final int RELAYED = 26;
 
+    /// A replica without a state asks another for a chunk of its snapshot, by index and number.
+    public static final int STATE_WANTED = 30;
+
+    /// The answer to [#STATE_WANTED].
+    public static final int STATE_CHUNK = 31;
+
     /// Whether it completes the [#OUTCOME] before it, and so must be in the same frame.
     public boolean completesOutcome() {
         return kind == ROW_EXPIRIES || kind == CAUSAL_PAST;

@@ -17,6 +17,7 @@ import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.trace.TraceStage;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /// Observes a host: for the simulator's invariants, for traces and for metrics. Called on the
@@ -57,6 +58,9 @@ public interface HostObserver {
 
     /// `witness` has proved that this node's data folder is an old copy.
     default void folderIsOutdated(NodeId witness) {}
+
+    /// At its start the node has found its log torn, damaged or shortened.
+    default void logDamaged(List<String> findings) {}
 
     /// The node begins to refuse writes because its disk is full, or accepts them again.
     default void diskFullChanged(boolean isFull) {}

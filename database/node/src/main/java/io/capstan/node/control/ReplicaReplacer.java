@@ -6,14 +6,17 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.policy.Guarantees;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.kernel.actor.Outbox;
 import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.members.MembershipTransition;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogActor;
@@ -49,6 +52,9 @@ public final class ReplicaReplacer implements CatalogActor {
 
         /// Whether a replica with this id will never take part here.
         boolean isUnusable(ShardId shard, ReplicaId replica);
+
+        /// Whether it lacks its latest writes anyway, so that a recovery could not save them.
+        boolean isOutdated(ShardId shard, ReplicaId replica);
     }
 
     private final Catalog catalog;
@@ -85,6 +91,15 @@ public final class ReplicaReplacer implements CatalogActor {
         // The shard has been changed, and the catalog does not show it yet.
         if (changedEpochs.getOrDefault(row.shard(), 0L) > row.epoch() || !calls.hasRoom()) return;
         Predicate<ReplicaId> dead = replica -> localReplicas.isUnusable(row.shard(), replica);
+        if (catalog.lacks(row, Trait.ONE_ORDER)
+                && mayHoldLastCopy(
+                        row,
+                        catalog,
+                        member ->
+                                member.node().equals(self)
+                                        && dead.test(member.replica())
+                                        && !localReplicas.isOutdated(
+                                                row.shard(), member.replica()))) return;
         Optional<AdminOperation.ChangeMembers> change =
                 catalog.lacks(row, Trait.LEADER_CHANGES_MEMBERS)
                         ? ReplicaReplacement.ofLeaderless(row, self, dead)
@@ -93,6 +108,23 @@ public final class ReplicaReplacer implements CatalogActor {
         Request call = calls.changeMembers(now, row, change.get());
         changes.put(call.id(), row.shard());
         out.call(call);
+    }
+
+    /// A shard without a leader gives a lost replica up at once. Only an operator may decide that
+    /// if no other has the rows, or if so many are lost that they alone may have made a quorum of
+    /// several.
+    public static boolean mayHoldLastCopy(
+            ShardDescriptor row, Catalog catalog, Predicate<Member> isLost) {
+        SortedSet<ReplicaId> holders = MembershipTransition.caughtUpReplicas(row);
+        long left =
+                row.members().stream()
+                        .filter(member ->
+                                holders.contains(member.replica()) && !isLost.test(member))
+                        .count();
+        int quorum = catalog.guarantees(row.table()).map(Guarantees::writeQuorum).orElse(1);
+        return left < holders.size()
+                && (left == 0
+                        || (quorum > 1 && row.configuration().voters().size() - left >= quorum));
     }
 
     @Override

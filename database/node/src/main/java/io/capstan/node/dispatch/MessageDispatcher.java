@@ -32,6 +32,7 @@ import io.capstan.node.message.MessageSender;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.node.replica.RequestTracer;
+import io.capstan.node.replica.StateFetches;
 import io.capstan.node.version.ClusterVersionTracker;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
     private final RemovalReports removals;
     private final ClusterVersionTracker versions;
     private final SystemGroupLookup lookup;
+    private final StateFetches fetches;
     private final List<ReceivedMessage> received = new ArrayList<>();
     private final SortedMap<NodeId, String> refusals = new TreeMap<>();
 
@@ -71,7 +73,9 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             InitialCluster initialCluster,
             Catalog catalog,
             ClusterVersionTracker versions,
-            SystemGroupLookup lookup) {
+            SystemGroupLookup lookup,
+            StateFetches fetches) {
+        this.fetches = fetches;
         this.lookup = lookup;
 
         this.replicas = replicas;
@@ -203,6 +207,9 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             }
             case Envelope.SESSION_KEY, Envelope.VOTER_ANSWER, Envelope.ROSTER ->
                     requests.ofReplicas().attestationReceived(from, envelope);
+            case Envelope.STATE_WANTED, Envelope.STATE_CHUNK -> {
+                if (ofNode) fetches.received(from, envelope);
+            }
             case Envelope.SYSTEM_GROUP -> lookup.received(from, envelope.body());
             default -> observer.frameRefused(from, "unknown message kind " + envelope.kind());
         }

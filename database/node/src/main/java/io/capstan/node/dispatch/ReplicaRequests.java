@@ -23,6 +23,7 @@ import io.capstan.node.catalog.LostHistory;
 import io.capstan.node.feed.Feeds;
 import io.capstan.node.keys.Attestations;
 import io.capstan.node.keys.Vote;
+import io.capstan.node.replica.LostReplicas;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.node.replica.RequestTracer;
@@ -186,6 +187,10 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
     private Outcome noReplicaHere(ShardId shard) {
         Optional<NodeId> better = leaderOrMember(shard);
         if (better.isPresent()) return new Outcome.Redirected(shard, better.get(), 0);
+        LostReplicas.LostReplica lost = replicas.lost().all().get(shard);
+        if (lost != null)
+            return new Outcome.Refused(
+                    ErrorCode.SHARD_MOVED, lost.reason() + LostReplicas.ONLY_COPY_ADVICE);
         return new Outcome.Refused(
                 ErrorCode.SHARD_MOVED,
                 "there is no replica of shard "

@@ -14,6 +14,7 @@ public final class FolderHistory {
     public static final long TICKET = -5;
 
     private final BackgroundFile file;
+    private final LogPosition position;
     private final OutdatedReplicas outdatedReplicas;
     private StartHistory history = StartHistory.EMPTY;
     private @Nullable StartHistory durableHistory;
@@ -21,6 +22,7 @@ public final class FolderHistory {
     /// Reads the file, also into `outdatedReplicas`.
     public FolderHistory(Disk disk, OutdatedReplicas outdatedReplicas) {
         this.outdatedReplicas = outdatedReplicas;
+        position = new LogPosition(disk);
         file = new BackgroundFile(disk, "starts", TICKET);
         Optional<WireReader> stored = file.read();
         if (stored.isEmpty()) return;
@@ -31,6 +33,10 @@ public final class FolderHistory {
     /// The incarnation of the latest start; 0 if the folder has never used handshakes.
     public long latestIncarnation() {
         return history.starts().isEmpty() ? 0 : history.latest().incarnation();
+    }
+
+    public LogPosition position() {
+        return position;
     }
 
     void addStart(StartHistory.Start start, long nowNanos) {

@@ -146,6 +146,8 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
         peers.saveIfDue(nowNanos);
         StartHistory history = folder.durableHistory();
         if (history == null) return;
+        // Only now is it durable which replicas a shortened log has cost.
+        folder.position().saveIfDue(node.logPosition(), nowNanos);
         while (!isServing()
                 && progress.advance(addresses.byNode().keySet(), needsConfirmation(), nowNanos))
             nextRoundNanos = nowNanos;
@@ -156,6 +158,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
     public long nextTimerNanos() {
 
         long nextSave = Math.min(folder.nextSaveNanos(), peers.nextSaveNanos());
+        nextSave = Math.min(nextSave, folder.position().nextSaveNanos());
         return folder.durableHistory() == null ? nextSave : Math.min(nextSave, nextRoundNanos);
     }
 

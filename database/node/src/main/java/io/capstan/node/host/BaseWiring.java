@@ -32,6 +32,7 @@ final class BaseWiring {
     final Ports ports;
     final HostObserver observer;
     final ProgramVersions program;
+    final boolean trustsData;
     final Catalog catalog = new Catalog();
     final TicketSequence tickets = new TicketSequence();
     final RunQueue runQueue = new RunQueue();
@@ -63,6 +64,7 @@ final class BaseWiring {
         this.ports = ports;
         this.observer = observer;
         this.program = program;
+        trustsData = startOptions.trustData();
         stripes = new Stripes(ports.loops(), tickets);
         RequiredVersion.refusal(ports.disk(), program.supported())
                 .ifPresent(why -> {

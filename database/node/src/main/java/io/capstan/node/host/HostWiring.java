@@ -10,6 +10,7 @@ import io.capstan.node.control.balance.BalanceReport;
 import io.capstan.node.dispatch.MessageDispatcher;
 import io.capstan.node.handshake.FolderHistory;
 import io.capstan.node.handshake.Handshakes;
+import io.capstan.node.handshake.LogPosition;
 import io.capstan.node.handshake.PeerProcesses;
 import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.InitialCluster;
@@ -86,7 +87,8 @@ final class HostWiring {
                         base.identity.initialCluster(),
                         base.catalog,
                         storage.versions,
-                        lookup);
+                        lookup,
+                        storage.fetches);
         handshakeEffects =
                 new HandshakeEffects(
                         storage.log.log(),
@@ -231,6 +233,7 @@ final class HostWiring {
                 // 4. Carry out their effects, the log first; OutboxExecutor says why.
                 runner::carryOut,
                 // 5. Fill the store's batch. The applier writes it, so it comes last.
+                storage.fetches,
                 snapshotInstalls,
                 storage.versionGc,
                 applier,
@@ -247,6 +250,7 @@ final class HostWiring {
                 .required(IDENTITY_TICKET, lifecycle::identitySynced)
                 .required(ClusterVersionTracker.TICKET, versionSync::synced)
                 .required(FolderHistory.TICKET, handshakes::historySynced)
+                .required(LogPosition.TICKET, base.folder.position()::synced)
                 .optional(CatalogSync.TICKET, catalogSync::saved, catalogSync::saveFailed)
                 .optional(NodeKeys.TICKET, storage.keys::synced, storage.keys::syncFailed)
                 .optional(PeerProcesses.TICKET, peers::synced, peers::synced);
@@ -256,6 +260,7 @@ final class HostWiring {
     void recover() {
         versionSync.announce();
         storage.replicas.recover();
+        storage.fetches.begin();
         for (ReplicaSlot<?> slot : storage.replicas.all()) dispatch.events.opened(slot);
         dispatch.actors.start();
         Invariant.check(

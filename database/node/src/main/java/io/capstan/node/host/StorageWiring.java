@@ -1,5 +1,6 @@
 package io.capstan.node.host;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.keys.PublicKeys;
 import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.Catalog;
@@ -7,18 +8,24 @@ import io.capstan.node.catalog.CatalogFile;
 import io.capstan.node.catalog.MemberVersions;
 import io.capstan.node.keys.NodeKeys;
 import io.capstan.node.replica.AppliedBytes;
+import io.capstan.node.replica.LogMending;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.MemoryTables;
 import io.capstan.node.replica.ReplicaFactory;
 import io.capstan.node.replica.Replicas;
 import io.capstan.node.replica.RowCaches;
 import io.capstan.node.replica.SnapshotTransfers;
+import io.capstan.node.replica.StateFetches;
 import io.capstan.node.replica.StoreWriter;
 import io.capstan.node.replica.VersionGc;
 import io.capstan.node.router.CachedLocalities;
 import io.capstan.node.version.ClusterVersionTracker;
+import io.capstan.storage.log.LogRecovery;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.shard.StoreJob;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// The second step of the [HostWiring]: what the node keeps in its data folder, which is the log,
@@ -37,13 +44,15 @@ final class StorageWiring {
     final ClusterVersionTracker versions;
     final NodeKeys keys;
     final Replicas replicas;
+    final StateFetches fetches;
     final ResourceMonitor resources;
 
     StorageWiring(BaseWiring base, Consumer<PublicKeys> publishKeys) {
         HostOptions options = base.options;
         Ports ports = base.ports;
         Catalog catalog = base.catalog;
-        NodeLog nodeLog = NodeLog.recover(ports.disk(), options.log()).log();
+        LogRecovery recovered = NodeLog.recover(ports.disk(), options.log());
+        NodeLog nodeLog = recovered.log();
         log = new LogWriter(nodeLog, base.tickets, base.tracer, options.diskStallAfter().toNanos());
         memory =
                 new MemoryTables(
@@ -76,6 +85,7 @@ final class StorageWiring {
         file = new CatalogFile(ports.disk(), this::activeVersion);
         catalog.replaceAll(BootstrapRows.of(base.identity.initialCluster()), 0);
         file.load(catalog);
+        examine(recovered, base);
         versions =
                 new ClusterVersionTracker(
                         base.self,
@@ -108,7 +118,42 @@ final class StorageWiring {
                         snapshots,
                         base.outdated,
                         base.observer);
+        fetches =
+                new StateFetches(
+                        base.self,
+                        catalog,
+                        replicas,
+                        nodeLog,
+                        ports.store(),
+                        store,
+                        snapshots,
+                        base.sender::send,
+                        versions);
         resources = new ResourceMonitor(log, store, replicas, base.observer);
+    }
+
+    /// Reports what is wrong with the log, and mends it or refuses to start.
+    private static void examine(LogRecovery recovered, BaseWiring base) {
+        List<String> findings = new ArrayList<>(recovered.report().problems());
+        if (!findings.isEmpty() && recovered.report().truncatedBytes() > 0)
+            findings.add(recovered.report().truncatedBytes() + " bytes were cut off its end");
+        var mending = new LogMending(recovered.log(), base.ports.store(), base.catalog);
+        findings.addAll(mending.dropAppliedEntries());
+        mending.trustNewReplicasIfAlone();
+        Optional<String> loss = base.folder.position().lossOf(recovered.log());
+        if (loss.isPresent()) {
+            int kept = base.outdated.addAllAfterLoss(base.self).size();
+            if (kept > 0 && !base.trustsData)
+                throw Invariant.violation(
+                        "%s",
+                        loss.get()
+                                + ". Acknowledged writes may be lost, and no other node can refill "
+                                + kept
+                                + " of the shards. Put back a complete copy of the data folder, or start once with --trust-data to go on with what is left");
+            mending.continueAfterStore();
+            findings.add(loss.get() + "; shards with enough other replicas refill theirs");
+        }
+        if (!findings.isEmpty()) base.observer.logDamaged(findings);
     }
 
     /// For the objects that are created before [#versions].

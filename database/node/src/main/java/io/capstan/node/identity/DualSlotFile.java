@@ -58,6 +58,11 @@ public final class DualSlotFile {
         return Optional.of(file);
     }
 
+    public void delete() {
+        disk.delete(file(0));
+        disk.delete(file(1));
+    }
+
     private Optional<Slot> read(String file) {
         long size = disk.size(file);
         if (size <= 0) return Optional.empty();

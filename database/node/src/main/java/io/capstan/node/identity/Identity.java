@@ -51,6 +51,10 @@ public record Identity(NodeId id, InitialCluster initialCluster, long incarnatio
         Identity now =
                 before.map(b -> new Identity(b.id, b.initialCluster, b.incarnation + 1))
                         .orElseGet(() -> create(entropy, name, initialCluster.orElseThrow()));
+        // Into both slots, so that damage to one does not cost the folder.
+        if (before.isEmpty()) {
+            var _ = file.write(now.encode());
+        }
         Optional<String> toSync = file.write(now.encode());
         Invariant.check(
                 toSync.isPresent(),

@@ -19,6 +19,7 @@ import io.capstan.core.transaction.Attempt;
 import io.capstan.core.wire.CommandCodec;
 import io.capstan.core.wire.ConfigurationBody;
 import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.core.wire.WireReader;
 import io.capstan.kernel.log.Entry;
 import io.capstan.kernel.port.Disk;
 import io.capstan.kernel.port.KvBatch;
@@ -27,10 +28,12 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogFile;
 import io.capstan.node.handshake.PeerProcesses;
 import io.capstan.node.identity.Identity;
+import io.capstan.node.replica.LogMending;
 import io.capstan.storage.log.EntryReadResult;
 import io.capstan.storage.log.LogOptions;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.log.ReplicaLog;
+import io.capstan.storage.shard.KeptState;
 import io.capstan.storage.shard.RowCache;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.StateGenerations;
@@ -38,6 +41,7 @@ import io.capstan.storage.shard.TransactionOutcomes;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -56,33 +60,38 @@ final class FolderDraft {
     private final Catalog catalog = new Catalog();
     private final SortedMap<ShardId, ShardCopy> copies = new TreeMap<>();
     private final SortedMap<ShardId, List<ShardCopy.BoundsEntry>> splitOff = new TreeMap<>();
+    private final FolderDamage damage;
     private long catalogTerm;
 
     FolderDraft(StoppedFolder folder, Identity identity) {
         this.identity = identity;
         disk = folder.disk();
         programs = folder.programs();
-        log = NodeLog.recover(disk, withoutReserve(LogOptions.DEFAULT)).log();
+        log = NodeLog.recover(disk, LogOptions.DEFAULT.withoutReserve()).log();
         store = new DraftStore(folder.store());
         new CatalogFile(disk).load(catalog);
+        var _ = new LogMending(log, store, catalog).dropAppliedEntries();
+        damage = new FolderDamage(log, store, catalog, disk);
         // A replica without a state would keep a split from making the right half.
         for (ShardId shard : shards()) {
             ShardStore state = open(shard);
             if (isClosed(state) || (state.isUninitialized() && hasLog(state))) drop(shard);
         }
+        salvage(catalog.shard(ShardId.SYSTEM).stream().toList());
         if (shards().contains(ShardId.SYSTEM)) loadSystemTable();
+        salvage(catalog.shards());
         for (ShardId shard : shards()) load(shard);
     }
 
-    /// Showing a plan should take no space on the disk.
-    private static LogOptions withoutReserve(LogOptions usual) {
-        return new LogOptions(
-                usual.segmentBytes(),
-                usual.maxSegments(),
-                0,
-                usual.cacheBytes(),
-                usual.moveBytes(),
-                usual.maxUnflushedStoreBytes());
+    private void salvage(Collection<ShardDescriptor> rows) {
+        List<KeptState> kept = KeptState.all(store);
+        for (ShardDescriptor row : rows)
+            if (StateGenerations.owner(store, row.shard()).isEmpty())
+                damage.salvage(row, identity.id(), kept);
+    }
+
+    boolean isDamaged(ShardId shard) {
+        return damage.shards.containsKey(shard);
     }
 
     List<ShardId> shards() {
@@ -143,19 +152,27 @@ final class FolderDraft {
     private void load(ShardId shard) {
         if (copies.containsKey(shard)) return;
         ShardStore state = open(shard);
+        boolean intact = damage.hasWholeLog(state);
         if (hasLog(state)) {
-            if (!state.isUninitialized()) replay(state);
-        } else if (catalog.lacks(state.descriptor(), Trait.ONE_ORDER) && isIntact(state)) {
-            add(state, newestDescriptor(state), List.of());
+            if (!state.isUninitialized()) replay(state, intact);
+        } else if (catalog.lacks(state.descriptor(), Trait.ONE_ORDER)) {
+            if (!damage.shards.containsKey(shard))
+                add(state, newestDescriptor(state), intact, List.of());
+            else if (!state.isSpare()) {
+                // Its successor will not have this log.
+                catalog.table(state.descriptor().table())
+                        .flatMap(table -> table.policy().quorum())
+                        .ifPresent(quorum -> state.useConflictRule(quorum.conflict()));
+                replay(state, intact);
+            }
         }
     }
 
-    private boolean isIntact(ShardStore state) {
-        return !log.mayHaveLostRecords(state.shard(), state.replica());
-    }
-
     private void add(
-            ShardStore state, ShardDescriptor descriptor, List<ShardCopy.BoundsEntry> changes) {
+            ShardStore state,
+            ShardDescriptor descriptor,
+            boolean intact,
+            List<ShardCopy.BoundsEntry> changes) {
         copies.put(
                 state.shard(),
                 new ShardCopy(
@@ -164,7 +181,7 @@ final class FolderDraft {
                         state.appliedTerm(),
                         state.appliedIndex(),
                         state.appliedStamp(),
-                        isIntact(state),
+                        intact,
                         List.copyOf(changes),
                         List.copyOf(state.transactions().prepared().attempts())));
     }
@@ -185,14 +202,12 @@ final class FolderDraft {
                 : List.of();
     }
 
-    private void replay(ShardStore state) {
+    private void replay(ShardStore state, boolean intact) {
         List<ShardCopy.BoundsEntry> changes =
                 new ArrayList<>(splitOff.getOrDefault(state.shard(), List.of()));
         long last =
                 log.replica(state.shard(), state.replica())
-                        .filter(own ->
-                                isIntact(state)
-                                        && own.termAt(state.appliedIndex()) == state.appliedTerm())
+                        .filter(own -> own.termAt(state.appliedIndex()) == state.appliedTerm())
                         .map(ReplicaLog::lastIndex)
                         .orElse(0L);
         while (state.appliedIndex() < last) {
@@ -201,7 +216,7 @@ final class FolderDraft {
             for (Entry entry : page) apply(state, entry, changes);
             write(state);
         }
-        add(state, state.descriptor(), changes);
+        add(state, state.descriptor(), intact && state.appliedIndex() >= last, changes);
     }
 
     private void apply(ShardStore state, Entry entry, List<ShardCopy.BoundsEntry> changes) {
@@ -212,7 +227,9 @@ final class FolderDraft {
                             state,
                             entry.term(),
                             entry.stamp(),
-                            CommandCodec.INSTANCE.decode(entry.body()));
+
+                            // A protocol without a leader may write more after the command.
+                            CommandCodec.INSTANCE.read(new WireReader(entry.body())));
             case CONFIGURATION -> {
                 ConfigurationBody body = ConfigurationBody.decode(entry.body());
                 if (body.change().isPresent()) change(state, entry, body.change().get(), changes);
@@ -234,6 +251,12 @@ final class FolderDraft {
             Entry entry,
             ShardChange change,
             List<ShardCopy.BoundsEntry> changes) {
+        // A state whose descriptor came from the catalog may have these bounds already.
+        if (change instanceof ShardChange.Split split
+                && !state.descriptor().range().contains(split.boundary())) {
+            state.skip(entry.index(), entry.term(), entry.stamp());
+            return;
+        }
         write(state);
         ShardDescriptor before = state.descriptor();
         ShardDescriptor next = change.next(before);
@@ -260,7 +283,8 @@ final class FolderDraft {
                 List.copyOf(new PeerProcesses(disk, catalog, Duration.ZERO).nodes()),
                 List.copyOf(copies.values()),
                 commits(),
-                time);
+                time,
+                damage.shards);
     }
 
     /// A participant that has finished knows the decision as well as the deciding shard.

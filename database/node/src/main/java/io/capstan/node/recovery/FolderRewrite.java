@@ -3,6 +3,7 @@ package io.capstan.node.recovery;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
@@ -28,6 +29,7 @@ import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.kernel.program.Partitions;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogFile;
+import io.capstan.node.handshake.LogPosition;
 import io.capstan.storage.log.FlushResult;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.log.ReplicaLog;
@@ -70,11 +72,6 @@ final class FolderRewrite {
 
     private void checkUsable(ShardDescriptor row) {
         Invariant.check(isPlanned(row.shard()), "%s has no state for %s", folder.name(), row);
-        if (draft.log.mayHaveLostRecords(row.shard(), row.members().getFirst().replica()))
-            throw new RecoveryException(
-                    "the log in "
-                            + folder.name()
-                            + " is too damaged to take new replicas; leave this node out, or restore a backup into a new cluster");
     }
 
     private boolean isPlanned(ShardId shard) {
@@ -112,7 +109,18 @@ final class FolderRewrite {
             if (keepsEpochs(state)) beginEpochs(state);
             for (ShardDescriptor part : parts.reversed()) cutOff(state, part);
         }
+        if (draft.isDamaged(shard))
+            plan.catalog
+                    .shard(shard)
+                    .filter(row -> plan.old.lacks(row, Trait.ONE_ORDER) && row.holdsRowsOn(self))
+                    .ifPresent(this::inheritRows);
         if (!isPlanned(shard)) draft.drop(shard);
+    }
+
+    private void inheritRows(ShardDescriptor row) {
+        KvBatch batch = new KvBatch();
+        StateTakeover.addLeaderless(batch, draft.store, row, row.replicaOn(self).orElseThrow());
+        draft.store.write(batch);
     }
 
     /// Undecided parts stay, and ask their deciding shards later. Only a copy that is cut cannot
@@ -212,6 +220,7 @@ final class FolderRewrite {
         require(batch.isEmpty() || folder.store().write(batch) == KvStore.WriteResult.DONE);
         folder.flushStore();
         closeOldReplicas();
+        LogPosition.forget(folder.disk());
         CatalogFile file = new CatalogFile(folder.disk());
         file.load(new Catalog());
         // Both slots, so that damage to one cannot bring the old members back.
@@ -223,6 +232,8 @@ final class FolderRewrite {
     }
 
     private void closeOldReplicas() {
+        // Every replica that may have lost records has a successor now.
+        draft.log.trustUnknownReplicas();
         for (ReplicaLog each : List.copyOf(draft.log.replicas()))
             if (!isPlanned(each.shard(), each.replica()))
                 draft.log.close(each.shard(), each.replica());

@@ -7,6 +7,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
@@ -17,6 +18,7 @@ import io.capstan.core.wire.TransactionCodecs;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.storage.shard.Holes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -29,6 +31,7 @@ import java.util.zip.CRC32C;
 /// - `nodes`: all nodes that it has heard of.
 /// - `commits`: the commit times that it knows of transactions that may be unfinished somewhere.
 /// - `time`: when it was taken; [HybridTime#ZERO] if an earlier program took it.
+/// - `damaged`: see [FolderDamage#shards].
 record Inventory(
         ClusterId cluster,
         NodeId node,
@@ -37,7 +40,8 @@ record Inventory(
         List<NodeEntry> nodes,
         List<ShardCopy> copies,
         SortedMap<Attempt, HybridTime> commits,
-        HybridTime time) {
+        HybridTime time,
+        SortedMap<ShardId, List<KeyRange>> damaged) {
     private static final Bytes FORMAT = Bytes.utf8("capstan survivor 1\n");
 
     /// The rows of the system table at an index of its log. `term` is that of the entry, or 0 if
@@ -53,7 +57,15 @@ record Inventory(
     /// What the folder alone decides.
     Inventory withoutTime() {
         return new Inventory(
-                cluster, node, incarnation, catalog, nodes, copies, commits, HybridTime.ZERO);
+                cluster,
+                node,
+                incarnation,
+                catalog,
+                nodes,
+                copies,
+                commits,
+                HybridTime.ZERO,
+                damaged);
     }
 
     Bytes encode() {
@@ -67,7 +79,8 @@ record Inventory(
         out.varint(commits.size());
         commits.forEach(
                 (attempt, at) -> TransactionCodecs.ATTEMPT.write(attempt, out.i64(at.value())));
-        if (time.isAfter(HybridTime.ZERO)) out.i64(time.value());
+        if (time.isAfter(HybridTime.ZERO) || !damaged.isEmpty()) out.i64(time.value());
+        damaged.forEach((shard, rows) -> new Holes(rows).write(out.i64(shard.value())));
         Bytes body = out.bytes();
         return new WireWriter().raw(FORMAT).i32(checksum(body)).bytes(body).bytes();
     }
@@ -103,8 +116,10 @@ record Inventory(
             commits.put(TransactionCodecs.ATTEMPT.read(in), time);
         }
         HybridTime taken = in.remaining() > 0 ? new HybridTime(in.i64()) : HybridTime.ZERO;
-        in.requireEnd();
-        return new Inventory(cluster, node, incarnation, catalog, nodes, copies, commits, taken);
+        SortedMap<ShardId, List<KeyRange>> damaged = new TreeMap<>();
+        while (in.remaining() > 0) damaged.put(new ShardId(in.i64()), Holes.read(in).ranges());
+        return new Inventory(
+                cluster, node, incarnation, catalog, nodes, copies, commits, taken, damaged);
     }
 
     private static ShardCopy readCopy(NodeId node, WireReader in) {

@@ -37,6 +37,8 @@ public record PlanSummary(
     /// - `behind`: the shards that may lack their latest writes.
     /// - `lastWrite`: the earliest of their last writes; empty if earlier ones may be lost too.
     /// - `empty`: the key ranges that no survivor has.
+    /// - `damaged`: the key ranges whose rows may be missing, outdated, or back after their
+    ///   deletion.
     public record Table(
             String name,
             boolean leaderless,
@@ -46,7 +48,8 @@ public record PlanSummary(
             int shards,
             long behind,
             Optional<HybridTime> lastWrite,
-            List<KeyRange> empty) {}
+            List<KeyRange> empty,
+            List<KeyRange> damaged) {}
 
     static PlanSummary of(RecoveryPlan plan) {
         Bytes all =
@@ -115,6 +118,7 @@ public record PlanSummary(
                 shards.stream()
                         .filter(shard -> shard.loss() == RecoveredShard.Loss.ALL_ROWS)
                         .map(shard -> shard.row().range())
-                        .toList());
+                        .toList(),
+                shards.stream().flatMap(shard -> shard.unreliable().stream()).distinct().toList());
     }
 }

@@ -11,16 +11,19 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.ReplicaReplacer;
 import io.capstan.node.control.epoch.EpochRows;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -72,10 +75,13 @@ final class RecoveryPlan {
         rewrite.setRecoveryTime(time);
         for (Bytes key : List.of(CatalogKeys.NEXT_TABLE, CatalogKeys.NEXT_JOB))
             rewrite.setCounter(key, rewrite.counter(key) + SKIPPED_IDS);
+        Map<NodeId, SortedMap<ShardId, List<KeyRange>>> damage = new TreeMap<>();
+        survivors.forEach(each -> damage.put(each.node(), each.damaged()));
         var choice =
                 new ShardChoice(
                         old,
                         nodes(),
+                        damage,
                         copies,
                         rewrite.counter(CatalogKeys.NEXT_SHARD) + SKIPPED_IDS);
         rewrite.setSystemShard(choice.systemShard(newest.node()));
@@ -147,8 +153,14 @@ final class RecoveryPlan {
     }
 
     private boolean canReplaceLostMembers(ShardDescriptor shard) {
-        List<NodeId> nodes = new ArrayList<>(nodes());
-        if (old.lacks(shard, Trait.ONE_ORDER)) return nodes.stream().anyMatch(shard::holdsRowsOn);
+        List<NodeId> nodes = new ArrayList<>();
+        for (Inventory each : survivors)
+            if (!each.damaged().containsKey(shard.shard())) nodes.add(each.node());
+        if (old.lacks(shard, Trait.ONE_ORDER))
+            return nodes.stream().anyMatch(shard::holdsRowsOn)
+                    && (nodes.size() == survivors.size()
+                            || !ReplicaReplacer.mayHoldLastCopy(
+                                    shard, old, member -> !nodes.contains(member.node())));
         Guarantees table = old.guarantees(shard.table()).orElse(null);
         if (table == null) return shard.hasMajority(nodes::contains);
         Optional<Bytes> epochRow = old.row(EpochRows.key(shard.shard()));
@@ -180,8 +192,14 @@ final class RecoveryPlan {
         old.shardsOf(table.id()).values().forEach(shard -> gone.put(shard.shard(), shard));
         for (RecoveredShard shard : shards) {
             gone.remove(shard.row().shard());
-            if (shard.loss() != RecoveredShard.Loss.NONE)
-                shard.source().ifPresent(copy -> rewrite.setLostAfter(shard.row(), copy.stamp()));
+            if (shard.loss() != RecoveredShard.Loss.NONE || !shard.unreliable().isEmpty())
+                shard.source()
+                        .ifPresent(copy ->
+                                rewrite.setLostAfter(
+                                        shard.row(),
+                                        shard.unreliable().isEmpty()
+                                                ? copy.stamp()
+                                                : HybridTime.ZERO));
         }
         gone.values().forEach(shard -> rewrite.setLostAfter(shard, HybridTime.ZERO));
     }

@@ -20,12 +20,15 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.ReplicaMove;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Chooses the shards of each table from the survivors' copies.
@@ -49,13 +52,19 @@ final class ShardChoice {
 
     private final Catalog catalog;
     private final List<NodeId> survivors;
+    private final Map<NodeId, SortedMap<ShardId, List<KeyRange>>> damage;
     private final List<ShardCopy> copies;
     private long nextShard;
 
     ShardChoice(
-            Catalog catalog, List<NodeId> survivors, List<ShardCopy> copies, long firstFreeShard) {
+            Catalog catalog,
+            List<NodeId> survivors,
+            Map<NodeId, SortedMap<ShardId, List<KeyRange>>> damage,
+            List<ShardCopy> copies,
+            long firstFreeShard) {
         this.catalog = catalog;
         this.survivors = survivors;
+        this.damage = damage;
         this.copies = copies;
         nextShard = firstFreeShard;
     }
@@ -128,7 +137,8 @@ final class ShardChoice {
                                 Optional.of(copy),
                                 complete
                                         ? RecoveredShard.Loss.NONE
-                                        : RecoveredShard.Loss.LATEST_WRITES));
+                                        : RecoveredShard.Loss.LATEST_WRITES,
+                                unreliableRows(copy)));
             }
         }
         for (KeyRange gap : uncovered(KeyRange.ALL, chosen.values())) {
@@ -139,14 +149,15 @@ final class ShardChoice {
     }
 
     /// The bounds version of a key rises with every split and merge. Within one version, Raft's
-    /// order of logs applies (thesis 3.6.1).
-    private static List<ShardCopy> newestFirst(List<ShardCopy> own) {
+    /// order of logs applies (thesis 3.6.1), but a whole state goes before one with holes.
+    private List<ShardCopy> newestFirst(List<ShardCopy> own) {
         return own.stream()
                 .sorted(
                         Comparator.comparing((ShardCopy copy) ->
                                         copy.boundsChanges().isEmpty()
                                                 || own.stream().noneMatch(copy::isRefutedBy))
                                 .thenComparingLong(copy -> BoundsVersion.of(copy.descriptor()))
+                                .thenComparing(copy -> unreliableRows(copy).isEmpty())
                                 .thenComparingLong(ShardCopy::term)
                                 .thenComparingLong(ShardCopy::index)
                                 .reversed())
@@ -161,6 +172,9 @@ final class ShardChoice {
                         .filter(other ->
                                 other.shard().equals(copy.shard())
                                         && other.intact()
+                                        && (unreliableRows(other).isEmpty()
+                                                || (other.term() <= copy.term()
+                                                        && other.index() <= copy.index()))
                                         && shard.members().contains(other.member()))
                         .map(other -> other.member().node())
                         .toList();
@@ -202,14 +216,68 @@ final class ShardChoice {
                                 published,
                                 (one, other) -> other.epoch() > one.epoch() ? other : one);
         SortedSet<ReplicaId> holders = MembershipTransition.caughtUpReplicas(row);
-        long left = its.stream().filter(copy -> holders.contains(copy.member().replica())).count();
-        if (left == 0) return empty(emptyLeaderless(row));
+        List<ShardCopy> sources =
+                its.stream().filter(copy -> holders.contains(copy.member().replica())).toList();
+        if (sources.isEmpty()) return empty(emptyLeaderless(row));
+
+        List<ShardCopy> whole =
+                sources.stream().filter(copy -> !isDamaged(row, copy.member())).toList();
+        Optional<ShardCopy> standIn =
+                whole.isEmpty() ? Optional.of(newestFirst(sources).getFirst()) : Optional.empty();
+        boolean complete =
+                standIn.map(copy -> copy.intact() && holders.size() == 1)
+                        .orElse(whole.size() == holders.size());
         return new RecoveredShard(
-                row,
+                withoutDamaged(row, standIn.map(ShardCopy::member)),
                 Optional.empty(),
-                left == holders.size()
-                        ? RecoveredShard.Loss.NONE
-                        : RecoveredShard.Loss.LATEST_WRITES);
+                complete ? RecoveredShard.Loss.NONE : RecoveredShard.Loss.LATEST_WRITES,
+                standIn.map(this::unreliableRows).orElse(List.of()));
+    }
+
+    /// Each damaged member gets a successor on its node, which inherits its rows and copies those
+    /// of the others. That of `standIn` counts as caught up, because no whole replica is left.
+    private ShardDescriptor withoutDamaged(ShardDescriptor row, Optional<Member> standIn) {
+        List<Member> damaged =
+                row.holders().stream().filter(member -> isDamaged(row, member)).toList();
+        if (damaged.isEmpty()) return row;
+        List<Member> members = new ArrayList<>(row.members());
+        SortedSet<ReplicaId> voters = new TreeSet<>(row.configuration().voters());
+        SortedSet<ReplicaId> caughtUp = new TreeSet<>(MembershipTransition.caughtUpReplicas(row));
+        for (Member old : damaged) {
+            ReplicaId next =
+                    ReplicaMove.findReplicaId(
+                                    row,
+                                    old.node(),
+                                    id -> !voters.contains(id) && !caughtUp.contains(id))
+                            .orElseThrow();
+            members.remove(old);
+            caughtUp.remove(old.replica());
+            if (voters.remove(old.replica())) voters.add(next);
+            if (standIn.equals(Optional.of(old))) caughtUp.add(next);
+            if (voters.contains(next) || caughtUp.contains(next))
+                members.add(new Member(next, old.node()));
+        }
+        Collections.sort(members);
+        return row.withMembers(
+                members,
+                new Configuration(
+                                voters,
+                                caughtUp.equals(voters) ? new TreeSet<>() : caughtUp,
+                                new TreeSet<>(),
+                                new TreeSet<>())
+                        .withSpares(row.configuration().spares()));
+    }
+
+    private Optional<List<KeyRange>> damageOf(ShardId shard, Member member) {
+        return Optional.ofNullable(damage.get(member.node())).map(its -> its.get(shard));
+    }
+
+    private boolean isDamaged(ShardDescriptor row, Member member) {
+        return damageOf(row.shard(), member).isPresent();
+    }
+
+    private List<KeyRange> unreliableRows(ShardCopy copy) {
+        return damageOf(copy.shard(), copy.member()).orElse(List.of());
     }
 
     /// As many voters as before, first on the survivors.
@@ -231,7 +299,7 @@ final class ShardChoice {
 
     /// `row` is in epoch 1, so its nodes create it like a shard of a new table.
     private static RecoveredShard empty(ShardDescriptor row) {
-        return new RecoveredShard(row, Optional.empty(), RecoveredShard.Loss.ALL_ROWS);
+        return new RecoveredShard(row, Optional.empty(), RecoveredShard.Loss.ALL_ROWS, List.of());
     }
 
     private NodeId nodeFor(ShardId shard) {

@@ -12,19 +12,43 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The replicas of this node that have lost persisted data, at most one per shard. They never run
-/// again under their ids. Each is listed until the catalog shows that its group continues without
-/// it.
+/// The replicas of this node that have lost persisted data, at most one per shard. Unless
+/// [StateFetches] gets them a state, they never run again under their ids. Each is listed until the
+/// catalog shows that its group continues without it.
 public final class LostReplicas {
+    /// Follows the reason if the shard has no other replica.
+    public static final String ONLY_COPY_ADVICE =
+            ". It is the only copy: stop all nodes, and run capstan recover with the folders of all to save what is left";
+
     /// `reason`: the reason, for messages.
     public record LostReplica(ReplicaId replica, String reason) {}
 
     private final SortedMap<ShardId, LostReplica> lost = new TreeMap<>();
+    private final SortedSet<ShardId> delayed = new TreeSet<>();
     private boolean changed;
 
     void add(ShardId shard, ReplicaId replica, String why) {
         LostReplica before = lost.put(shard, new LostReplica(replica, why));
         if (before == null || !before.replica().equals(replica)) changed = true;
+    }
+
+    void delayReplacement(ShardId shard) {
+        delayed.add(shard);
+    }
+
+    void allowReplacement(ShardId shard) {
+        changed |= delayed.remove(shard);
+    }
+
+    SortedSet<ShardId> toReplace() {
+        SortedSet<ShardId> shards = shards();
+        shards.removeAll(delayed);
+        return shards;
+    }
+
+    void remove(ShardId shard) {
+        lost.remove(shard);
+        delayed.remove(shard);
     }
 
     boolean has(ShardId shard, ReplicaId replica) {

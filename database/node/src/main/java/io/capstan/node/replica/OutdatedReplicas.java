@@ -8,6 +8,7 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.members.MembershipTransition;
 import io.capstan.node.catalog.BoundsIntent;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.ShardState;
@@ -31,7 +32,7 @@ public final class OutdatedReplicas {
     private record ShardReplica(ShardId shard, ReplicaId replica) {}
 
     private final Catalog catalog;
-    private final boolean keepRaftReplicas;
+    private boolean keepRaftReplicas;
     private final Set<ShardReplica> listed = new LinkedHashSet<>();
     private boolean all;
     private boolean changed;
@@ -46,11 +47,22 @@ public final class OutdatedReplicas {
         return shard
                 + "/"
                 + replica
-                + " is outdated, because the data folder was restored from an old copy";
+                + " is outdated, because the data folder was restored from an old copy, or its log has lost its end";
     }
 
     public boolean contains(ShardId shard, ReplicaId replica) {
-        return (all || listed.contains(new ShardReplica(shard, replica))) && isReplaceable(shard);
+        return (all || listed.contains(new ShardReplica(shard, replica)))
+                && isReplaceable(shard)
+                && !isLastWithRows(shard, replica);
+    }
+
+    /// The other replicas of a leaderless shard may have been given up already.
+    private boolean isLastWithRows(ShardId shard, ReplicaId replica) {
+        return catalog.shard(shard)
+                .filter(row -> catalog.lacks(row, Trait.ONE_ORDER))
+                .map(MembershipTransition::caughtUpReplicas)
+                .filter(holders -> holders.size() == 1 && holders.contains(replica))
+                .isPresent();
     }
 
     private boolean isReplaceable(ShardId shard) {
@@ -81,6 +93,20 @@ public final class OutdatedReplicas {
         all = true;
     }
 
+    /// The node's log has lost its end. Returns the shards that cannot refill its replica. If there
+    /// are any, the operator's trust is meant for them, and not for those that can.
+    public List<ShardId> addAllAfterLoss(NodeId self) {
+        addAll();
+        boolean wasTrusted = keepRaftReplicas;
+        keepRaftReplicas = false;
+        List<ShardId> kept =
+                catalog.shardsOn(self).keySet().stream()
+                        .filter(shard -> !isReplaceable(shard))
+                        .toList();
+        keepRaftReplicas = wasTrusted && kept.isEmpty();
+        return kept;
+    }
+
     public boolean needsCurrentCatalog() {
         return all;
     }
@@ -94,6 +120,8 @@ public final class OutdatedReplicas {
         for (ShardDescriptor row : catalog.shards())
             for (Member member : row.members())
                 if (member.node().equals(self)) list(row.shard(), member.replica());
+        // One that is kept takes part from now on, also if its shard gets more replicas.
+        listed.removeIf(each -> !isReplaceable(each.shard()));
         all = false;
         changed = true;
     }

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 /// Replicas that cannot be opened yet wait in [PendingReplicas].
 ///
 /// Invariants
-/// 1. A replica id that was closed or has lost data here is never opened again: the log keeps the
-///    ids.
+/// 1. A replica id that was closed or has lost records here is never opened again: the log keeps
+///    the ids.
 /// 2. A replica is created only once the closing of its predecessor is durable in the log, and the
 ///    predecessor's state is deleted. After a crash in between, a log without a state would look
 ///    like a loss.
@@ -127,16 +127,34 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
 
     @Override
     public SortedSet<ShardId> lostShards() {
-        return lost.shards();
+        return lost.toReplace();
     }
 
     /// Whether the replica was closed, has lost data, or cannot be told from one that has.
     @Override
     public boolean isUnusable(ShardId shard, ReplicaId replica) {
-        return lost.has(shard, replica)
-                || outdated.contains(shard, replica)
-                || log.mayHaveLostRecords(shard, replica)
-                || isClosed(shard, replica);
+        return lost.has(shard, replica) || !hasWholeLog(shard, replica);
+    }
+
+    @Override
+    public boolean isOutdated(ShardId shard, ReplicaId replica) {
+        return outdated.contains(shard, replica);
+    }
+
+    boolean hasWholeLog(ShardId shard, ReplicaId replica) {
+        return !outdated.contains(shard, replica)
+                && !log.mayHaveLostRecords(shard, replica)
+                && !isClosed(shard, replica);
+    }
+
+    /// The next batch completes a state for this lost replica.
+    void stateFetched(ShardDescriptor shard, ReplicaId replica) {
+        lost.remove(shard.shard());
+        pending.restart(shard, replica);
+    }
+
+    boolean hasSuccessor(ShardId shard) {
+        return open.containsKey(shard) || pending.has(shard);
     }
 
     /// Opens all replicas on the disk. Those that cannot be opened are reported and stay closed.
@@ -279,9 +297,15 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
             return slot;
         } catch (Invariant.Violation | MalformedDataException | CorruptRecord e) {
             lost.add(shard, replica, String.valueOf(e.getMessage()));
-            observer.actorStopped(new ActorAddress(self, shard, replica), e);
+            observer.actorStopped(new ActorAddress(self, shard, replica), withAdvice(shard, e));
             return Optional.empty();
         }
+    }
+
+    private RuntimeException withAdvice(ShardId shard, RuntimeException loss) {
+        return catalog.shard(shard).filter(row -> row.members().size() == 1).isEmpty()
+                ? loss
+                : new CorruptRecord(loss.getMessage() + LostReplicas.ONLY_COPY_ADVICE);
     }
 
     /// Opens and closes replicas to match the catalog; cheap if the catalog has not changed.
@@ -358,10 +382,24 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
             reportMissing(row.shard(), replica);
             return;
         }
+        if (isNeedlessSuccessor(row, replica)) {
+            closeLost(row.shard(), replica);
+            reportMissing(row.shard(), replica);
+            return;
+        }
         closeLostReplica(row.shard());
         if (isOccupied(row.shard())) return;
         if (isAboutToSplitOff(row, replica)) awaitsSplit = true;
         else pending.create(row, replica);
+    }
+
+    /// A replacement was requested, and then the voter got a state after all.
+    private boolean isNeedlessSuccessor(ShardDescriptor row, ReplicaId replica) {
+        ReplicaSlot<?> slot = running(row.shard());
+        return slot != null
+                && !slot.replica().equals(replica)
+                && row.configuration().isVoter(slot.replica())
+                && row.configuration().isLearner(replica);
     }
 
     /// The catalog names a replica that was here and never runs again. Either it was closed to make
@@ -421,7 +459,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
 
     /// Whether there is a replica of the shard here, or the remains of a former one.
     private boolean isOccupied(ShardId shard) {
-        return open.containsKey(shard) || pending.has(shard) || closedReplicas.hasClosing(shard);
+        return hasSuccessor(shard) || closedReplicas.hasClosing(shard);
     }
 
     /// Whether this replica ever was here.

@@ -48,7 +48,7 @@ class IdentityTest {
     void aTornWriteLeavesThePreviousIdentity() {
         begin("n1");
         begin("n1");
-        disk.truncate("identity.0", 9);
+        disk.truncate("identity.1", 9);
 
         assertThat(begin("n1").incarnation()).isEqualTo(2);
     }
@@ -58,6 +58,7 @@ class IdentityTest {
         begin("n1");
         disk.write("log-1", 0, Bytes.utf8("records"));
         disk.truncate("identity.1", 9);
+        disk.truncate("identity.0", 9);
 
         assertThatThrownBy(() -> begin("n1"))
                 .isInstanceOf(Invariant.Violation.class)
@@ -69,6 +70,7 @@ class IdentityTest {
         begin("n1");
         disk.write("log-1", 0, Bytes.utf8("records"));
         disk.delete("identity.1");
+        disk.delete("identity.0");
 
         assertThatThrownBy(() -> begin("n1"))
                 .isInstanceOf(Invariant.Violation.class)
@@ -80,9 +82,19 @@ class IdentityTest {
     void anInterruptedFirstStartIsRepeated() {
         begin("n1");
         disk.write("reserve", 0, Bytes.utf8("zeros"));
+        disk.truncate("identity.0", 9);
         disk.truncate("identity.1", 9);
 
         assertThat(begin("n1").incarnation()).isEqualTo(1);
+    }
+
+    @Test
+    void aFolderThatHasStartedOnceSurvivesTheLossOfOneFile() {
+        NodeId id = begin("n9").id();
+        disk.write("log-1", 0, Bytes.utf8("records"));
+        disk.delete("identity.1");
+
+        assertThat(begin("n9").id()).isEqualTo(id);
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.catalog.Catalog;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ShardChoiceTest {
@@ -47,7 +48,11 @@ class ShardChoiceTest {
 
     private static List<ShardCopy> sources(ShardCopy... copies) {
         return new ShardChoice(
-                        new Catalog(), List.of(new NodeId(1), new NodeId(2)), List.of(copies), 100)
+                        new Catalog(),
+                        List.of(new NodeId(1), new NodeId(2)),
+                        new TreeMap<>(),
+                        List.of(copies),
+                        100)
                 .of(TABLE).stream().map(shard -> shard.source().orElseThrow()).toList();
     }
 

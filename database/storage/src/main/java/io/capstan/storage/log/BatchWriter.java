@@ -27,7 +27,7 @@ final class BatchWriter {
     private final SyncTracker syncs;
     private final BatchBuffer batch = new BatchBuffer();
     private final WireWriter scratch = new WireWriter(1024);
-    private final long lostReplicas;
+    private long lostReplicas;
     private boolean begun;
     private boolean failed;
     private long segment;
@@ -164,6 +164,17 @@ final class BatchWriter {
 
     long currentSegment() {
         return segment;
+    }
+
+    long lostReplicas() {
+        return lostReplicas;
+    }
+
+    /// The header of the next segment records it.
+    void forgetLostReplicas() {
+        if (lostReplicas == 0) return;
+        lostReplicas = 0;
+        begin();
     }
 
     void fail() {

@@ -63,4 +63,10 @@ public record LogOptions(
                 cacheBytes,
                 keepFreeBytes);
     }
+
+    /// For looking at a log without taking space on its disk.
+    public LogOptions withoutReserve() {
+        return new LogOptions(
+                segmentBytes, maxSegments, 0, cacheBytes, moveBytes, maxUnflushedStoreBytes);
+    }
 }

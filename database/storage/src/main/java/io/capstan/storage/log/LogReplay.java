@@ -193,7 +193,7 @@ final class LogReplay {
     /// anything before it.
     private void checkpointRead(SegmentHeader opening) {
         missingBatches.clear();
-        lostReplicas |= opening.lostReplicas();
+        lostReplicas = opening.lostReplicas();
     }
 
     private void replayDamaged(ScannedBatch batch) {
@@ -249,7 +249,9 @@ final class LogReplay {
 
     /// Truncates everything after the last valid batch; it was written but never durable.
     private void truncateTail(ScannedBatch batch) {
-        problems.add("batch " + batch.number() + " is incomplete and was never durable");
+        // The zeros that a disk writes ahead of the log are no batch.
+        if (!isZeros(batch))
+            problems.add("batch " + batch.number() + " is incomplete and was never durable");
         for (long number : List.copyOf(files)) {
             if (number < endSegment) continue;
             long size = Math.max(0, disk.size(RecordLocation.segmentFile(number)));
@@ -266,16 +268,25 @@ final class LogReplay {
         }
     }
 
+    private boolean isZeros(ScannedBatch batch) {
+        for (long at = batch.start(); at < batch.end(); at += Fragment.BLOCK)
+            for (byte each :
+                    disk.read(RecordLocation.segmentFile(batch.segment()), at, Fragment.BLOCK)
+                            .toArray()) if (each != 0) return false;
+        return true;
+    }
+
     private void markSuspects() {
+        records.finish();
         for (ReplicaLog log : replicas.values()) {
             if (log.isClosed()) continue;
-            long missing = log.firstMissingEntry();
-            if (missing >= 0) log.markCorrupt("entry " + missing + " is lost");
+
             long bit = BatchHeader.bit(log.key().shard(), log.key().replica());
             for (MissingBatches hole : missingBatches)
                 if ((hole.mask() & bit) != 0 && log.lastBatchWithoutGap() <= hole.batch())
                     log.markCorrupt(
                             "its last records may have been in the damaged batch " + hole.batch());
+            log.checkForMissingEntries();
         }
         for (MissingBatches hole : missingBatches) lostReplicas |= hole.mask();
     }

@@ -48,14 +48,13 @@ public final class NodeLog {
     private final EntryCache cache;
     private final WireWriter scratch = new WireWriter(1024);
     private final List<ReplicaLog> newlyCorrupt = new ArrayList<>();
-    private final long lostReplicas;
 
     NodeLog(Disk disk, LogOptions options, LogReplay replayed) {
         this.disk = disk;
         this.options = options;
         segments = replayed.segments();
         replicas = replayed.replicas();
-        lostReplicas = replayed.lostReplicas();
+
         reader = new EntryReader(disk);
         reserve = new DiskReserve(disk, options.reserveBytes());
         freeSpace = new FreeSpace(disk, options);
@@ -115,7 +114,15 @@ public final class NodeLog {
     public boolean mayHaveLostRecords(ShardId shard, ReplicaId replica) {
         return replica(shard, replica)
                 .map(known -> known.corruption().isPresent())
-                .orElse((lostReplicas & BatchHeader.bit(shard.value(), replica.value())) != 0);
+                .orElse(
+                        (writer.lostReplicas() & BatchHeader.bit(shard.value(), replica.value()))
+                                != 0);
+    }
+
+    /// The caller knows that no replica has lost all its records, or closes those that have. Call
+    /// it before the first write.
+    public void trustUnknownReplicas() {
+        writer.forgetLostReplicas();
     }
 
     /// The entries from `from` until `until` (exclusive): at most `maxBytes` by weight, but at
@@ -309,14 +316,15 @@ public final class NodeLog {
         return segments.bytes();
     }
 
-    /// Writes an entry again, so that its first copy can be deleted. Returns false if the entry
-    /// cannot be read.
-    boolean rewriteEntry(ReplicaLog log, long index, EntryReader.SegmentCursor cursor) {
+    /// Writes an entry again, so that its first copy can be deleted. A corrupt replica keeps those
+    /// that can be read, for a recovery.
+    void rewriteEntry(ReplicaLog log, long index, EntryReader.SegmentCursor cursor) {
         Entry entry = cursor.read(log, index);
         if (entry == null) {
+            if (log.corruption().isEmpty()) newlyCorrupt.add(log);
             log.markCorrupt("entry " + index + " is unreadable");
-            newlyCorrupt.add(log);
-            return false;
+            log.forget(index);
+            return;
         }
         writer.begin();
         scratch.clear();
@@ -324,7 +332,6 @@ public final class NodeLog {
         long place = writer.put(log, LogRecordKind.MOVED, scratch.view(0));
         log.move(entry, place, /* isWritten= */ false);
         cache.add(log, index, index + 1, entry.weight());
-        return true;
     }
 
     /// Records where every replica's log starts now, and that segments below `oldest` will be

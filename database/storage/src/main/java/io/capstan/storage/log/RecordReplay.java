@@ -6,14 +6,22 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.kernel.log.Entry;
 import io.capstan.kernel.wire.EntryCodec;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Applies recovered records to the replicas' logs. A record that does not fit the known state
 /// shows that something before it is lost. The replica is then corrupt, and only a later checkpoint
-/// can restore it.
+/// can restore it. Its later records still count, because an only copy needs every entry that is
+/// left.
 final class RecordReplay {
     private final SortedMap<ReplicaKey, ReplicaLog> replicas;
     private final SegmentUsage segments;
     private long count;
+
+    /// The lost records of each replica that no gap in its entries accounts for.
+    private final SortedMap<ReplicaKey, Long> unexplained = new TreeMap<>();
+
+    /// The last batch with a corrupt record of each replica.
+    private final SortedMap<ReplicaKey, Long> corruptBatches = new TreeMap<>();
 
     RecordReplay(SortedMap<ReplicaKey, ReplicaLog> replicas, SegmentUsage segments) {
         this.replicas = replicas;
@@ -30,9 +38,11 @@ final class RecordReplay {
         if (record.shard() == 0) return;
         ReplicaLog log = log(record.shard(), record.replica());
         try {
-            if (record.kind() == LogRecordKind.CHECKPOINT)
+            if (record.kind() == LogRecordKind.CHECKPOINT) {
                 log.restoreFrom(ReplicaCheckpoint.read(new WireReader(record.body())));
-            else replayNext(log, record, segment);
+                unexplained.remove(log.key());
+                corruptBatches.remove(log.key());
+            } else replayNext(log, record, segment);
             log.noGapBefore(batch);
         } catch (MalformedDataException e) {
             log.markCorrupt("a record cannot be read: " + e.getMessage());
@@ -40,8 +50,18 @@ final class RecordReplay {
     }
 
     void recordCorrupt(long shard, long replica, long batch) {
-        if (shard != 0)
-            log(shard, replica).markCorrupt("a record in batch " + batch + " is corrupt");
+        if (shard != 0) corruptBatches.put(log(shard, replica).key(), batch);
+    }
+
+    /// Marks the replicas that may have lost another record than an entry, such as a vote.
+    void finish() {
+        for (ReplicaLog log : replicas.values()) {
+            long batch = corruptBatches.getOrDefault(log.key(), -1L);
+            if (batch >= log.lastBatchWithoutGap())
+                log.markCorrupt("a record in batch " + batch + " is corrupt");
+            if (unexplained.getOrDefault(log.key(), 0L) != 0)
+                log.markCorrupt("some of its records are lost");
+        }
     }
 
     private ReplicaLog log(long shard, long replica) {
@@ -50,12 +70,11 @@ final class RecordReplay {
     }
 
     private void replayNext(ReplicaLog log, ScannedRecord.Valid record, long segment) {
-        if (record.count() != log.count() + 1)
-            log.markCorrupt(
-                    "records " + (log.count() + 1) + ".." + (record.count() - 1) + " are lost");
+        long lost = Integer.toUnsignedLong(record.count() - log.count() - 1);
+        if (lost != 0) unexplained.merge(log.key(), lost, Long::sum);
         log.setCount(record.count());
         if (record.kind() == LogRecordKind.CLOSE) log.close();
-        if (log.isClosed() || log.corruption().isPresent()) return;
+        if (log.isClosed()) return;
         long place = RecordLocation.of(segment, record.offset());
         WireReader in = new WireReader(record.body());
         switch (record.kind()) {
@@ -71,12 +90,22 @@ final class RecordReplay {
     }
 
     private void append(ReplicaLog log, Entry entry, long place) {
-        if (entry.index() != log.lastIndex() + 1 || entry.term() < log.lastTerm()) {
-            log.markCorrupt(
-                    "entry " + entry + " follows " + log.lastTerm() + "/" + log.lastIndex());
+        if (entry.index() != log.lastIndex() + 1 || entry.term() < log.lastTerm())
+            makeRoomFor(entry, log);
+        log.append(entry, place, /* isWritten= */ true);
+    }
+
+    private void makeRoomFor(Entry entry, ReplicaLog log) {
+        long missing = entry.index() - log.lastIndex() - 1;
+        if (missing > 0
+                && missing <= unexplained.getOrDefault(log.key(), 0L)
+                && entry.term() >= log.lastTerm()) {
+            unexplained.merge(log.key(), -missing, Long::sum);
+            log.appendMissing(missing);
             return;
         }
-        log.append(entry, place, /* isWritten= */ true);
+        log.markCorrupt("entry " + entry + " follows " + log.lastTerm() + "/" + log.lastIndex());
+        log.reset(entry.index() - 1, entry.term());
     }
 
     private void move(ReplicaLog log, Entry entry, long place) {

@@ -33,6 +33,13 @@ public final class ReplicaLog {
     private boolean closed;
     private @Nullable String corruption;
 
+    /// If entries are all that it has lost, the last of them; else 0.
+    private long lacksOnlyUpTo;
+
+    /// The first entry that was taken for lost only because records and indexes have equal gaps; 0
+    /// for none.
+    private long firstPresumedEntry;
+
     /// The weight of the entries after `compactTo`.
     private long retainedBytes;
 
@@ -142,13 +149,39 @@ public final class ReplicaLog {
     }
 
     void markCorrupt(String why) {
+        lacksOnlyUpTo = 0;
         if (corruption == null && !closed) corruption = why;
     }
 
-    /// Removes the entries of a corrupt replica. Nobody will ever request them, and they must not
-    /// keep old segments.
-    void dropEntries() {
-        truncate(previousIndex + 1);
+    /// The entry cannot be read, and must not keep its segment.
+    void forget(long index) {
+        segments.entryRemoved(entries.location(index));
+        entries.move(index, RecordLocation.NOWHERE, entries.weight(index), null);
+    }
+
+    /// Keeps the places of entries whose records are lost. Their terms are a guess.
+    void appendMissing(long number) {
+        if (firstPresumedEntry == 0) firstPresumedEntry = lastIndex() + 1;
+        terms.appended(lastIndex() + 1, lastTerm());
+        for (long i = 0; i < number; i++) entries.append(RecordLocation.NOWHERE, 0, null);
+    }
+
+    /// Ends the corruption if only entries are lost, and a durable state at `index` has their
+    /// effect. Returns whether it did. Call it before the log's first write, whose checkpoint
+    /// records this.
+    ///
+    /// `installedIndex`: that of the state's snapshot. Its lost reset could have passed for several
+    /// entries, and have hidden a lost vote.
+    public boolean dropDamagedUpTo(long index, long term, long installedIndex) {
+        if (lacksOnlyUpTo == 0
+                || index < Math.max(lacksOnlyUpTo, previousIndex)
+                || index > lastIndex()
+                || (firstPresumedEntry != 0 && installedIndex >= firstPresumedEntry)
+                || (index > lacksOnlyUpTo && termAt(index) != term)) return false;
+        removeUpTo(index, term);
+        corruption = null;
+        lacksOnlyUpTo = 0;
+        return true;
     }
 
     boolean isBaseWritten() {
@@ -284,6 +317,7 @@ public final class ReplicaLog {
     /// are kept; [#move] later fills in unknown locations.
     void restoreFrom(ReplicaCheckpoint stated) {
         count = stated.count();
+        firstPresumedEntry = 0;
         if (stated.closed()) {
             close();
             return;
@@ -333,11 +367,14 @@ public final class ReplicaLog {
         return kept;
     }
 
-    /// The first entry whose location is unknown, or -1.
-    long firstMissingEntry() {
+    /// The last step of a recovery.
+    void checkForMissingEntries() {
+        long missing = firstPresumedEntry;
         for (long i = entries.first(); i < entries.end(); i++)
-            if (entries.location(i) == RecordLocation.NOWHERE) return i;
-        return -1;
+            if (entries.location(i) == RecordLocation.NOWHERE) missing = Math.max(missing, i);
+        if (missing == 0 || corruption != null) return;
+        markCorrupt("entry " + missing + " is lost");
+        lacksOnlyUpTo = missing;
     }
 
     /// Records that this entry is a configuration, when it is recovered out of order.

@@ -99,8 +99,8 @@ final class SegmentGc {
     /// Returns the rest of the budget.
     private int rewriteOldest(ReplicaLog replica, int budget) {
         boolean patient = segments.count() <= 2 * maxSegments();
-        if (replica.corruption().isPresent()) replica.dropEntries();
-        if (patient && replica.waitsForStore()) return budget;
+
+        if (patient && replica.corruption().isEmpty() && replica.waitsForStore()) return budget;
         EntryIndex entries = replica.entries();
         EntryReader.SegmentCursor cursor = reader.newCursor();
         int left = budget;
@@ -108,7 +108,7 @@ final class SegmentGc {
             scannedIndex = i + 1;
             if (RecordLocation.segment(entries.location(i)) != scannedSegment) continue;
             int before = log.bufferedBytes();
-            if (!log.rewriteEntry(replica, i, cursor)) return left;
+            log.rewriteEntry(replica, i, cursor);
             left -= Math.max(1, log.bufferedBytes() - before);
             if (left <= 0) return left;
         }

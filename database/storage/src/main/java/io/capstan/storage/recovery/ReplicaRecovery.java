@@ -37,30 +37,44 @@ public sealed interface ReplicaRecovery {
             boolean initialCluster) {
         ShardId shard = store.shard();
         ReplicaId replica = store.replica();
-        if (log.mayHaveLostRecords(shard, replica))
-            return new DataLost(
-                    log.replica(shard, replica)
-                            .flatMap(ReplicaLog::corruption)
-                            .orElse("its records may have been in a corrupt part of the log"));
+        Optional<String> loss = loss(log, store);
+        if (loss.isPresent()) return new DataLost(loss.get());
         Optional<ReplicaLog> known = log.replica(shard, replica);
-        if (known.map(ReplicaLog::isClosed).orElse(false)) return new DataLost("it was closed");
-        Optional<String> gap = known.flatMap(each -> gap(each, store));
-        if (known.isEmpty() && store.appliedIndex() > 0) gap = Optional.of("the log is empty");
-        if (gap.isPresent()) {
-            if (store.installedIndex() == 0 || store.installedIndex() != store.appliedIndex())
-                return new DataLost(
+        if (gap(known, store).isPresent())
+            log.append(
+                    shard, replica, new LogRecord.Reset(store.appliedIndex(), store.appliedTerm()));
+        log.storeDurableUpTo(shard, replica, store.appliedIndex());
+        log.cancelCompaction(shard, replica);
+        return recoveredState(log, store, unfinished, initialCluster && known.isEmpty());
+    }
+
+    /// Why the replica cannot be recovered; empty if it can. Changes nothing.
+    static Optional<String> loss(NodeLog log, ShardStore store) {
+        Optional<ReplicaLog> known = log.replica(store.shard(), store.replica());
+        if (log.mayHaveLostRecords(store.shard(), store.replica()))
+            return known.flatMap(ReplicaLog::corruption)
+                    .or(() ->
+                            Optional.of("its records may have been in a corrupt part of the log"));
+        if (known.map(ReplicaLog::isClosed).orElse(false)) return Optional.of("it was closed");
+        boolean awaitsReset =
+                store.installedIndex() != 0
+                        && store.installedIndex() == store.appliedIndex()
+                        && store.appliedIndex() >= known.map(ReplicaLog::previousIndex).orElse(0L);
+        return gap(known, store)
+                .filter(_ -> !awaitsReset)
+                .map(gap ->
                         "the store holds entry "
                                 + store.appliedIndex()
                                 + " of term "
                                 + store.appliedTerm()
                                 + ", but "
-                                + gap.get());
-            log.append(
-                    shard, replica, new LogRecord.Reset(store.appliedIndex(), store.appliedTerm()));
-        }
-        log.storeDurableUpTo(shard, replica, store.appliedIndex());
-        log.cancelCompaction(shard, replica);
-        return recoveredState(log, store, unfinished, initialCluster && known.isEmpty());
+                                + gap);
+    }
+
+    private static Optional<String> gap(Optional<ReplicaLog> known, ShardStore store) {
+        return known.isEmpty() && store.appliedIndex() > 0
+                ? Optional.of("the log is empty")
+                : known.flatMap(each -> gap(each, store));
     }
 
     /// Why the log does not continue from the store's state; empty if it does.

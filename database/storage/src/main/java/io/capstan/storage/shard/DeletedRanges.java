@@ -31,8 +31,8 @@ final class DeletedRanges {
     /// After how many deletions outside of all ranges the shard looks for ranges around them.
     static final int CHECK_EVERY = 256;
 
-    /// How many rows such a search visits at most; scans find what it leaves out.
-    static final int MAX_SEARCHED = 8 * CHECK_EVERY;
+    /// How many rows such a search visits at most for each deletion; scans find what it leaves out.
+    private static final int MAX_SEARCHED_PER_DELETION = 8;
 
     /// The rows from `first` up to but without `end` (empty: to the end of the shard); `last` is at
     /// or after the last of them, and `rows` about their number.
@@ -92,6 +92,11 @@ final class DeletedRanges {
     /// Whether there are enough new deletions to look for ranges around them.
     boolean isCheckDue() {
         return unchecked.size() >= CHECK_EVERY;
+    }
+
+    /// A busy node applies thousands of deletions in one batch, so the limit grows with them.
+    int searchLimit() {
+        return MAX_SEARCHED_PER_DELETION * unchecked.size();
     }
 
     /// The keys to walk on from, ascending.

@@ -471,7 +471,7 @@ final class MergedRows {
         heldChanged = false;
         if (deletedRanges.isCheckDue())
             new LiveRowScan(this, deletedRanges, HybridTime.ZERO)
-                    .findRanges(DeletedRanges.MAX_SEARCHED);
+                    .findRanges(deletedRanges.searchLimit());
     }
 
     private Bytes mutationKey(Dot dot) {

@@ -120,11 +120,16 @@ public final class SnapshotInstaller {
         return Math.max(generation, half.generation() + 1);
     }
 
-    private InstallResult startOver(KvBatch batch, String why) {
+    /// Gives up an unfinished snapshot.
+    public void abandon(KvBatch batch) {
         InstallProgress half = progress;
         if (half != null) StateGenerations.markObsolete(shard, half.generation(), batch);
         batch.delete(InstallProgress.key(shard));
         progress = null;
+    }
+
+    private InstallResult startOver(KvBatch batch, String why) {
+        abandon(batch);
         return new InstallResult.Refused(why + "; start again with chunk 0");
     }
 

@@ -139,7 +139,7 @@ final class UnflushedVersions {
         newest.clear();
         versionsInNewest = 0;
         if (deletedRanges.isCheckDue())
-            viewOver(store, HybridTime.MAX).findDeletedRanges(DeletedRanges.MAX_SEARCHED);
+            viewOver(store, HybridTime.MAX).findDeletedRanges(deletedRanges.searchLimit());
     }
 
     /// Records a command's writes as new versions with its stamp, and adds them to the history

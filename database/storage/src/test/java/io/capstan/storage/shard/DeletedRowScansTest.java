@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scans over many deleted rows: what they find, and how many rows of the store they visit.
 @Tag("slow")
@@ -44,6 +43,7 @@ class DeletedRowScansTest {
     private ShardStore shard = ShardFixtures.create(store, Partitioning.RANGE);
     private boolean merges;
     private long writes;
+    private int writesPerBatch = 100;
 
     private void open(Partitioning partitioning, boolean mergesWrites) {
         merges = mergesWrites;
@@ -79,7 +79,7 @@ class DeletedRowScansTest {
                                 ? ShardFixtures.delete(tag, key)
                                 : ShardFixtures.put(tag, key, "v");
         shard.apply(index, 1, stamp, command);
-        if (index % 100 == 0) ShardFixtures.write(store, shard);
+        if (index % writesPerBatch == 0) ShardFixtures.write(store, shard);
     }
 
     private Command merge(String key, boolean deletes, HybridTime stamp) {
@@ -148,10 +148,12 @@ class DeletedRowScansTest {
 
     /// By hash, consecutive jobs lie far apart: there the first scan finds the ranges, as below.
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void theFirstRowIsFoundWithoutVisitingTheDeletedOnes(boolean mergesWrites) {
+    @CsvSource({"true,100", "false,100", "true,7999", "false,7999"})
+    void theFirstRowIsFoundWithoutVisitingTheDeletedOnes(boolean mergesWrites, int batch) {
+        writesPerBatch = batch;
         open(Partitioning.RANGE, mergesWrites);
         useAsQueue(12_000, 4);
+        if (batch > FEW) ShardFixtures.write(store, shard);
         long before = store.visited;
         assertThat(page("", 1, Bytes.EMPTY).keys()).hasSize(1);
         assertThat(page("job", 1, Bytes.EMPTY).keys()).hasSize(1);

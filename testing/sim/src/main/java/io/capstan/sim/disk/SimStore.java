@@ -5,6 +5,8 @@ import io.capstan.core.Invariant;
 import io.capstan.core.random.Randomness;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.storage.shard.Holes;
+import io.capstan.storage.shard.Quarantine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -199,6 +201,20 @@ public final class SimStore implements KvStore {
     public void replaceAll(SortedMap<Bytes, Bytes> all) {
         wipe();
         all.forEach(rows::set);
+    }
+
+    /// Does what the repair of a real store does, after a crash. Some of the keys are lost.
+    public void repair(BadBlock block) {
+        for (Bytes key : rows.keys(block.keys().from(), block.keys().until()))
+            if (random.below(4) > 0) rows.set(key, null);
+        for (KvBatch.Change change :
+                Quarantine.of(latest, new Holes(List.of(block.keys()))).changes())
+            change(change, new ArrayList<>());
+    }
+
+    /// As if it had just flushed by itself.
+    public void makeDurable() {
+        markDurable(written);
     }
 
     /// Until this moment of the world's time writes are refused and no flush completes.

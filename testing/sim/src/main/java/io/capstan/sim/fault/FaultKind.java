@@ -164,7 +164,14 @@ public enum FaultKind {
     SILENT_CONNECTION(Group.NETWORK),
     /// Between the two targets, a frame of more than `parameter` bytes is lost, and so is all that
     /// follows on its connection.
-    LARGE_PACKETS(Group.NETWORK);
+    LARGE_PACKETS(Group.NETWORK),
+    /// Some keys of the target's store, chosen by `parameter`, become unreadable. A read finds that
+    /// out, or else the scrub at the end of the duration. If `parameter` is odd, two replicas of
+    /// one shard are damaged at once.
+    STORE_ROT(Group.DISK),
+    /// The target crashes, its log loses a part that was durable, and it restarts after the
+    /// duration.
+    SHORT_LOG(Group.DISK);
 
     /// What a kind affects.
     public enum Group {

@@ -97,6 +97,8 @@ public final class NetworkFaults {
                     WIPE,
                     TORN_WRITE,
                     ROT,
+                    STORE_ROT,
+                    SHORT_LOG,
                     RESTORE,
                     SLOW_DISK,
                     STALLED_DISK,

@@ -1,14 +1,23 @@
 package io.capstan.sim.simulation;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.replica.StateFetches;
+import io.capstan.sim.disk.BadBlock;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.FolderCopy;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
+import io.capstan.storage.shard.RowCache;
+import io.capstan.storage.shard.ShardStore;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -18,10 +27,14 @@ import java.util.function.Consumer;
 /// Faults that lose or corrupt data, and the replacement of the affected replicas and nodes.
 ///
 /// Such a fault is injected only if the cluster claims to tolerate it: at one place at a time,
-/// until every affected replica has been replaced. So no shard ever loses a majority.
+/// until every affected replica has been replaced. So no shard ever loses the logs of a majority.
+/// It may lose their states, if it can fetch them from another replica.
 final class DataLossFaults {
     /// How long a node is down while its data folder is copied or restored.
     private static final long COPY_NANOS = 100_000_000L;
+
+    /// A node that has exited runs again after this time.
+    private static final long RESTART_NANOS = 400_000_000L;
 
     private final World world;
     private final SimulationPlan plan;
@@ -35,6 +48,7 @@ final class DataLossFaults {
     private final TreeMap<NodeId, Integer> lostNodePlaces = new TreeMap<>();
 
     private int damagedPlace;
+    private int secondDamagedPlace;
     private int repairs;
     private int replacementNodes;
     private int failedSyncs;
@@ -69,7 +83,7 @@ final class DataLossFaults {
 
     /// A damaged node gets no new replicas before it is repaired.
     boolean isDamaged(NodeId node) {
-        return world.nodeOf(node).map(SimNode::place).filter(p -> p == damagedPlace).isPresent();
+        return world.nodeOf(node).map(SimNode::place).filter(this::isDamagedPlace).isPresent();
     }
 
     /// Expects that this node's data path may stop permanently.
@@ -208,6 +222,77 @@ final class DataLossFaults {
                 });
     }
 
+    private boolean isDamagedPlace(int place) {
+        return place == damagedPlace || place == secondDamagedPlace;
+    }
+
+    void shortenLog(Fault fault) {
+        applyIfTolerated(
+                world.node(fault.target()),
+                node -> {
+                    if (node.isUp() && node.shortenLog(fault.durationNanos()))
+                        damagedPlace = node.place();
+                });
+    }
+
+    void damageStore(Fault fault) {
+        Randomness random = new Randomness(fault.parameter());
+        applyIfTolerated(
+                world.node(fault.target()),
+                node -> {
+                    if (fault.parameter() % 2 == 1 && damagesTwoStates(node, random)) return;
+                    damagedPlace = node.place();
+                    damage(node, Bytes.EMPTY, fault.durationNanos(), random);
+                });
+    }
+
+    /// The run must not count as repaired before the node has reported its replicas.
+    private void damage(SimNode node, Bytes prefix, long scrubNanos, Randomness random) {
+        BadBlock.draw(node.devices().store(), prefix, random)
+                .ifPresent(block -> node.damageStore(block, scrubNanos));
+        repairs++;
+        world.scheduler().at(world.now() + scrubNanos + RESTART_NANOS, () -> repairs--);
+    }
+
+    /// Spares the replica that has applied most, because no log may begin after the state that is
+    /// left.
+    private boolean damagesTwoStates(SimNode node, Randomness random) {
+        Catalog catalog = admin.catalog().whole();
+        List<ShardDescriptor> shards =
+                admin.catalog().shardsOn(node.id()).stream()
+                        .filter(shard ->
+                                StateFetches.appliesTo(shard, catalog)
+                                        && BoundsVersion.of(shard) == 0)
+                        .toList();
+        if (shards.isEmpty() || !catalog.intents().isEmpty()) return false;
+        ShardDescriptor shard = random.pick(shards);
+        List<SimNode> holders =
+                world.nodes().stream()
+                        .filter(each ->
+                                applied(each, shard) > 0
+                                        && each.clusterVersion() >= Feature.STATE_FETCHES.since())
+                        .sorted(Comparator.comparingLong(each -> applied(each, shard)))
+                        .toList();
+        if (holders.size() < Math.max(3, shard.members().size())) return false;
+        holders.getLast().devices().store().makeDurable();
+        damagedPlace = holders.get(0).place();
+        secondDamagedPlace = holders.get(1).place();
+        for (SimNode victim : holders.subList(0, 2))
+            damage(victim, Bytes.ofLong(shard.shard().value()), 0, random);
+        return true;
+    }
+
+    /// 0 unless its store has the shard with this descriptor.
+    private static long applied(SimNode node, ShardDescriptor shard) {
+        return shard.replicaOn(node.id())
+                .flatMap(replica ->
+                        ShardStore.open(
+                                node.devices().store(), shard.shard(), replica, new RowCache(0)))
+                .filter(state -> state.descriptor().equals(shard))
+                .map(ShardStore::appliedIndex)
+                .orElse(0L);
+    }
+
     void restoreOldCopy(Fault fault) {
         SimNode copied = world.node(fault.target());
         if (isForbidden(copied) || !copied.hasServed() || !allUseHandshakes()) return;
@@ -234,7 +319,7 @@ final class DataLossFaults {
         if (node == null) return false;
         if (broken.shard().isNone() && node.isRemovalExpected()) return true;
         if (broken.shard().isNone() && (failedSyncs & (1 << node.place())) != 0) return true;
-        if (node.place() != damagedPlace) return false;
+        if (!isDamagedPlace(node.place())) return false;
         if (broken.shard().isNone()) loseNode(node);
         else if (corruptReplicas.add(broken)) awaitReplicaReplaced(broken);
         return true;

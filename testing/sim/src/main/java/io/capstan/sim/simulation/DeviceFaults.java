@@ -1,7 +1,6 @@
 package io.capstan.sim.simulation;
 
 import io.capstan.sim.fault.Fault;
-import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 
@@ -32,12 +31,12 @@ final class DeviceFaults {
         endUnlessHealed(fault, () -> node.setDiskFull(false));
     }
 
-    /// A failed sync stops the node's data path, so the node must be restarted.
+    /// A failed sync makes the node exit by itself.
     void failSync(Fault fault) {
         SimNode node = target(fault);
         dataLoss.expectStop(node);
         node.failNextSync();
-        FaultActions.scheduleEnd(world, fault, () -> node.crash(FaultKind.CRASH, 0, 0));
+        FaultActions.scheduleEnd(world, fault, () -> {});
     }
 
     void stallStore(Fault fault) {

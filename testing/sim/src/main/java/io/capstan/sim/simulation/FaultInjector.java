@@ -120,6 +120,8 @@ final class FaultInjector {
                     world.nodes().forEach(n -> n.crash(fault.kind(), 0, fault.durationNanos()));
             case WIPE -> dataLoss.wipe(fault);
             case ROT -> dataLoss.corruptLog(fault);
+            case STORE_ROT -> dataLoss.damageStore(fault);
+            case SHORT_LOG -> dataLoss.shortenLog(fault);
             case RESTORE -> dataLoss.restoreOldCopy(fault);
             case SLOW_DISK -> deviceFaults.slowDisk(fault);
             case STALLED_DISK -> deviceFaults.stallDisk(fault);

@@ -21,6 +21,8 @@ public record NodesPlan() implements WorkloadPlan {
             List.of(
                     FaultKind.WIPE,
                     FaultKind.ROT,
+                    FaultKind.STORE_ROT,
+                    FaultKind.SHORT_LOG,
                     FaultKind.RESTORE,
                     FaultKind.CREATE_TABLE,
                     FaultKind.STALE_SNAPSHOT,

@@ -18,6 +18,8 @@ public record RegionsPlan() implements WorkloadPlan {
             List.of(
                     FaultKind.WIPE,
                     FaultKind.ROT,
+                    FaultKind.STORE_ROT,
+                    FaultKind.SHORT_LOG,
                     FaultKind.RESTORE,
                     FaultKind.CREATE_TABLE,
                     FaultKind.STALE_SNAPSHOT);

@@ -125,7 +125,7 @@ final class ReplacementTracker {
         }
 
         void poll() {
-            if (world.nodeOf(lost.node()).isEmpty()) {
+            if (world.nodeOf(lost.node()).filter(node -> !runsAgain(node)).isEmpty()) {
                 finish();
                 return;
             }
@@ -137,6 +137,15 @@ final class ReplacementTracker {
                 if (++polls == MAX_POLLS) failed.run();
                 admin.runLater(this::poll);
             });
+        }
+
+        /// With a state that it has fetched.
+        private boolean runsAgain(SimNode node) {
+            return polls > 0
+                    && node.status().stream()
+                            .flatMap(status -> status.replicas().stream())
+                            .anyMatch(replica ->
+                                    replica.address().equals(lost) && replica.failure().isEmpty());
         }
 
         private boolean contains(ShardDescriptor row) {

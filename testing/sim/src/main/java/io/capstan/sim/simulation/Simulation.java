@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One run: bootstrap, workload with faults, recovery, and the final checks.
@@ -342,7 +343,8 @@ public final class Simulation {
                 || workload instanceof CrdtLoad
                 || plan.overrides().direct()
                 || plan.overrides().transactions().isPresent()
-                || config.faultKinds().contains(FaultKind.RESTORE)) world.useNewestVersion();
+                || Stream.of(FaultKind.RESTORE, FaultKind.STORE_ROT, FaultKind.SHORT_LOG)
+                        .anyMatch(config.faultKinds()::contains)) world.useNewestVersion();
         if (!startNodes()) return false;
         for (TableSpec table : config.tables()) {
             admin.createTable(

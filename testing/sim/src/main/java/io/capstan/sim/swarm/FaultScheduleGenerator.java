@@ -98,7 +98,8 @@ public final class FaultScheduleGenerator {
             case POWER_LOSS -> new Fault(at, kind, List.of(), duration(draw, 10, 500), 0);
             case WIPE -> nodeFault(draw, at, kind, duration(draw, 100, 2_000), 0);
             case TORN_WRITE -> nodeFault(draw, at, kind, duration(draw, 10, 2_000), portCall(draw));
-            case ROT -> nodeFault(draw, at, kind, duration(draw, 10, 1_000), 1 + draw.below(1_000));
+            case ROT, STORE_ROT, SHORT_LOG ->
+                    nodeFault(draw, at, kind, duration(draw, 10, 1_000), 1 + draw.below(1_000));
             case RESTORE -> nodeFault(draw, at, kind, duration(draw, 2_000, 8_000), 0);
             case SLOW_DISK ->
                     nodeFault(draw, at, kind, duration(draw, 300, 4_000), draw.between(5, 300));

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.kernel.port.Disk;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.sim.disk.BadBlock;
 import java.util.List;
 import java.util.Optional;
 
@@ -82,17 +83,30 @@ final class InterceptedDisk implements Disk {
     private final class InterceptedStore implements KvStore {
         @Override
         public View latest() {
-            return store.latest();
+            return withDamage(store.latest());
         }
 
         @Override
         public Optional<View> inMemory() {
-            return store.inMemory();
+            return store.inMemory().map(this::withDamage);
         }
 
         @Override
         public Snapshot snapshot() {
-            return store.snapshot();
+            Snapshot whole = store.snapshot();
+            BadBlock block = devices.badBlock();
+            return block == null ? whole : block.in(whole, this::damageFound, whole::close);
+        }
+
+        private View withDamage(View whole) {
+            BadBlock block = devices.badBlock();
+            return block == null ? whole : block.in(whole, this::damageFound, () -> {});
+        }
+
+        private void damageFound() {
+            if (!process.isAlive()) return;
+            devices.badBlockFound();
+            process.exit();
         }
 
         @Override

@@ -3,6 +3,8 @@ package io.capstan.sim.world;
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.node.handshake.LogPosition;
+import io.capstan.sim.disk.BadBlock;
 import io.capstan.sim.disk.DeviceCompletions;
 import io.capstan.sim.disk.DiskProfile;
 import io.capstan.sim.disk.SimDisk;
@@ -10,12 +12,18 @@ import io.capstan.sim.disk.SimStore;
 import io.capstan.sim.disk.StoreProfile;
 import io.capstan.sim.fault.FaultCounts;
 import io.capstan.sim.fault.FaultKind;
+import io.capstan.storage.log.LogOptions;
+import io.capstan.storage.log.NodeLog;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The disk and the store of one node, which outlive its process.
 public final class NodeDevices {
     private final SimDisk disk;
     private final SimStore store;
+    private @Nullable BadBlock badBlock;
+    private boolean isBadBlockFound;
+    private long repairs;
     private boolean slow;
     private boolean full;
     private long slowSyncs;
@@ -42,7 +50,7 @@ public final class NodeDevices {
     }
 
     /// The store, for comparing replicas.
-    public KvStore store() {
+    public SimStore store() {
         return store;
     }
 
@@ -78,6 +86,54 @@ public final class NodeDevices {
     public void restore(FolderCopy copy) {
         disk.replaceAll(copy.files());
         store.replaceAll(copy.rows());
+    }
+
+    @Nullable BadBlock badBlock() {
+        return badBlock;
+    }
+
+    void damage(BadBlock block) {
+        badBlock = block;
+    }
+
+    void badBlockFound() {
+        isBadBlockFound = badBlock != null;
+    }
+
+    void repairIfSuspect() {
+        if (badBlock == null || !isBadBlockFound) return;
+        store.repair(badBlock);
+        badBlock = null;
+        isBadBlockFound = false;
+        repairs++;
+    }
+
+    /// Cuts the log until it ends before its saved position, since a smaller loss cannot be
+    /// noticed. Returns false, and changes nothing, if no position is saved.
+    boolean shortenLog() {
+        FolderCopy whole = copy();
+        FolderCopy cut = copy();
+        for (String segment :
+                whole.files().keySet().stream().filter(NodeLog::isSegment).toList().reversed())
+            while (cut.files().containsKey(segment)) {
+                cut.files()
+                        .computeIfPresent(
+                                segment,
+                                (_, bytes) ->
+                                        bytes.length() < 200
+                                                ? null
+                                                : bytes.slice(0, bytes.length() * 3 / 4));
+                disk.replaceAll(cut.files());
+                boolean isShorter =
+                        new LogPosition(disk)
+                                .lossOf(
+                                        NodeLog.recover(disk, LogOptions.DEFAULT.withoutReserve())
+                                                .log())
+                                .isPresent();
+                disk.replaceAll(isShorter ? cut.files() : whole.files());
+                if (isShorter) return true;
+            }
+        return false;
     }
 
     private long lostWrites() {
@@ -128,6 +184,7 @@ public final class NodeDevices {
                 disk.faultCounts().writesRefusedFull() + store.faultCounts().writesRefusedFull());
         effects.count(FaultKind.FAILED_SYNC, disk.faultCounts().failedSyncs());
         effects.count(FaultKind.STALLED_STORE, store.faultCounts().writesRefusedStalled());
+        effects.count(FaultKind.STORE_ROT, repairs);
         effects.count(FaultKind.ROT, disk.faultCounts().corruptReads());
     }
 }

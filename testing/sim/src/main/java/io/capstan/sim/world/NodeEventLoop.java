@@ -138,6 +138,10 @@ final class NodeEventLoop implements DeviceCompletions {
             return;
         }
         if (!process.execute(host()::turn)) return;
+        if (host().failure().isPresent()) {
+            process.exit();
+            return;
+        }
         spendServiceTime();
         scheduleNext();
     }

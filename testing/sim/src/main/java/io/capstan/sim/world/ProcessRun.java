@@ -1,5 +1,6 @@
 package io.capstan.sim.world;
 
+import io.capstan.kernel.port.KvStore;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a node's process, from its start to its crash. Events scheduled for it have no effect
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class ProcessRun {
     private static final int MAX_TIMERS_AT_ONCE = 1_000;
 
+    private final Runnable onExit;
     private boolean alive = true;
     private long lastTimer = -1;
     private int timersAtOnce;
@@ -17,6 +19,16 @@ final class ProcessRun {
     private int callsLeft;
     private @Nullable Runnable pendingFault;
     private @Nullable Runnable faultAfterNextSync;
+
+    /// `onExit` runs when the process ends by itself.
+    ProcessRun(Runnable onExit) {
+        this.onExit = onExit;
+    }
+
+    void exit() {
+        end();
+        onExit.run();
+    }
 
     boolean isAlive() {
         return alive;
@@ -74,7 +86,7 @@ final class ProcessRun {
         inTurn = true;
         try {
             work.run();
-        } catch (NodeCrashed crash) {
+        } catch (NodeCrashed | KvStore.Damaged _) {
             return false;
         } finally {
             inTurn = false;

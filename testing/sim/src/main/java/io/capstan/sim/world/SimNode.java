@@ -20,6 +20,7 @@ import io.capstan.node.host.Ports;
 import io.capstan.node.replica.MemoryUsage;
 import io.capstan.node.version.ProgramVersions;
 import io.capstan.sim.clock.SimClock;
+import io.capstan.sim.disk.BadBlock;
 import io.capstan.sim.fault.FaultKind;
 import java.util.Collection;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class SimNode implements Endpoint {
     /// have broken. So clients may reach it before it learns what it missed.
     public static final long RECONNECT_NANOS = 400 * MILLI;
 
-    /// How long a node whose disk was full waits before it starts again.
+    /// How long a node that has exited, or whose disk was full, waits before it starts again.
     private static final long RETRY_NANOS = 300 * MILLI;
 
     private final World world;
@@ -50,7 +51,7 @@ public final class SimNode implements Endpoint {
     private final SimClock clock;
     private final Randomness random;
     private NodeId id = NodeId.NONE;
-    private ProcessRun process = new ProcessRun();
+    private ProcessRun process = new ProcessRun(() -> {});
     private NodeEventLoop eventLoop;
     private @Nullable FolderCopy restored;
     private int incarnation;
@@ -172,8 +173,9 @@ public final class SimNode implements Endpoint {
         if (isUp() || wiped || isSwitchedOff) return;
         if (hasServed()) folderIsCopy = false;
         if (restored != null) restoreFolder(restored);
+        devices.repairIfSuspect();
         clock.resume();
-        ProcessRun newProcess = new ProcessRun();
+        ProcessRun newProcess = new ProcessRun(this::exited);
         NodeEventLoop newLoop = new NodeEventLoop(world, place, newProcess, clock, random);
         process = newProcess;
         eventLoop = newLoop;
@@ -320,6 +322,36 @@ public final class SimNode implements Endpoint {
         if (downNanos != Long.MAX_VALUE) world.scheduler().at(world.now() + downNanos, this::start);
     }
 
+    /// Its supervisor starts it again.
+    private void exited() {
+        devices.crash();
+        world.logEvent(place, "exited");
+        world.scheduler().at(world.now() + RETRY_NANOS, this::start);
+    }
+
+    /// The scrub finds the block after this time, unless a read has found it before.
+    public void damageStore(BadBlock block, long scrubNanos) {
+        devices.damage(block);
+        world.logEvent(place, "cannot read " + block.keys() + " of its store");
+        Runnable scrub =
+                () -> {
+                    if (devices.badBlock() == null) return;
+                    devices.badBlockFound();
+                    if (isUp()) process.exit();
+                };
+        if (scrubNanos == 0) scrub.run();
+        else world.scheduler().at(world.now() + scrubNanos, scrub);
+    }
+
+    /// Returns whether its log has lost something.
+    public boolean shortenLog(long downNanos) {
+        crash(FaultKind.CRASH, 0, downNanos);
+        if (!devices.shortenLog()) return false;
+        countFault(FaultKind.SHORT_LOG);
+        world.logEvent(place, "its log has lost its end");
+        return true;
+    }
+
     /// Crashes the process. Nothing but [#switchOn] starts it again.
     public void switchOff() {
         isSwitchedOff = true;
@@ -404,15 +436,15 @@ public final class SimNode implements Endpoint {
         devices.disk().failSyncs(1);
     }
 
-    /// Ends all faults of devices and clocks. Restarts the node if its data path had stopped.
+    /// Ends all faults of devices and clocks. Restarts the node if it is excluded.
     public void clearFaults() {
         devices.setFull(false);
         devices.setDiskSlowdown(1);
         devices.disk().failSyncs(0);
         clock.setOffset(0);
         setClockDrift(0);
-        boolean stopped = status().map(s -> !s.stopped().isEmpty()).orElse(false);
-        if (stopped) crash(FaultKind.CRASH, 0, 0);
+        if (isUp() && eventLoop.hasStarted() && host().exclusion().isPresent())
+            crash(FaultKind.CRASH, 0, 0);
     }
 
     void countFault(FaultKind kind) {

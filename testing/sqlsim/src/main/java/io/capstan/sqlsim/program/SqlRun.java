@@ -95,7 +95,12 @@ public final class SqlRun {
     }
 
     boolean mayLoseDisks() {
-        return Stream.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.RESTORE)
+        return Stream.of(
+                        FaultKind.WIPE,
+                        FaultKind.ROT,
+                        FaultKind.STORE_ROT,
+                        FaultKind.SHORT_LOG,
+                        FaultKind.RESTORE)
                 .anyMatch(run.config().faultKinds()::contains);
     }
 

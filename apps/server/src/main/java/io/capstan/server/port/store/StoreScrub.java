@@ -34,6 +34,7 @@ public final class StoreScrub implements AutoCloseable {
     private final BooleanSupplier isRefilled;
     private final long repairedAtSeconds;
     private final CountDownLatch closing = new CountDownLatch(1);
+    private final AtomicLong passes = new AtomicLong();
     private final AtomicLong checkedBytes = new AtomicLong();
     private final ExecutorService thread =
             Executors.newSingleThreadExecutor(
@@ -62,6 +63,11 @@ public final class StoreScrub implements AutoCloseable {
 
     public long checkedBytes() {
         return checkedBytes.get();
+    }
+
+    /// Those that have ended since the start.
+    public long passes() {
+        return passes.get();
     }
 
     public long passedAtSeconds() {
@@ -111,6 +117,7 @@ public final class StoreScrub implements AutoCloseable {
         folder.write(StoreFolder.Note.SCRUBBED_FILE, 0);
         passedAtSeconds = Instant.now().getEpochSecond();
         folder.write(StoreFolder.Note.SCRUBBED_AT, passedAtSeconds);
+        passes.incrementAndGet();
     }
 
     /// A compaction may have deleted it meanwhile.
