@@ -65,7 +65,7 @@ final class StorageCrashRecoveryTest {
     void corruptionIsDetectedOrHarmless() {
         int lost = 0;
         long read = 0;
-        for (int seed = 0; seed < 60; seed++) {
+        for (int seed = 0; seed < 100; seed++) {
             Randomness random = new Randomness(seed);
             StorageTestNode node = new StorageTestNode(time, random, 4);
             runNode(node, random);
