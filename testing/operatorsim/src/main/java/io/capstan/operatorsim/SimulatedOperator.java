@@ -145,7 +145,10 @@ final class SimulatedOperator implements Operator {
                             case COPY -> tables.copy();
                             case BACKUP -> backups.backUp();
                             case NODE_DOWN -> backups.backUpWithNodeDown();
-                            case RESTORE -> tables.duringJob(backups::restore);
+                            case RESTORE ->
+                                    (isTour || random.nextBoolean())
+                                            ? tables.afterChange(backups::restore)
+                                            : tables.duringJob(backups::restore);
                             case UNDO -> backups.undo();
                             case RECOVER -> tables.duringJob(recoveries::recover);
                             case FULL_DISK -> tables.duringJob(tables::fillDisks);

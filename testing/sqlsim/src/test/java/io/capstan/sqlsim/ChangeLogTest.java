@@ -16,6 +16,7 @@ import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.job.SharedBackup;
+import io.capstan.backup.log.LatestMoment;
 import io.capstan.backup.log.LogRecorder;
 import io.capstan.backup.log.Moment;
 import io.capstan.backup.row.SavedRow;
@@ -30,6 +31,7 @@ import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.MemoryLocation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,15 +100,15 @@ class ChangeLogTest extends SimulatedSqlCases {
 
     private HybridTime recorded() {
         HybridTime time = mark();
-        while (time.isAfter(recorder.recordSegment().complete())) requireLatestComplete();
+        while (time.isAfter(recorder.recordSegment().complete())) {
+            requireLatestComplete();
+            if (recorder.unsaved().remainAfter(time)) break;
+        }
         return time;
     }
 
     private void requireLatestComplete() {
-        Moment.latest(files)
-                .ifPresent(time ->
-                        assertThat(missing(time))
-                                .allMatch(text -> text.contains("no transactions")));
+        Moment.latest(files).ifPresent(time -> assertThat(missing(time)).isEmpty());
     }
 
     private Moment at(HybridTime time, String... tables) {
@@ -272,10 +274,15 @@ class ChangeLogTest extends SimulatedSqlCases {
                     .containsExactly("second", "none");
             files.delete(first);
             assertThatThrownBy(() -> at(deleted)).hasMessage(first + " is damaged: it is missing");
-            String last = log.newest().orElseThrow();
-            files.delete(last);
-            assertThatThrownBy(() -> Moment.latest(files))
-                    .hasMessage(last + " is damaged: it is missing");
+            List<String> warnings = new ArrayList<>();
+            Moment latest =
+                    new LatestMoment(files, new MemoryLocation(), TableSelection.ALL)
+                            .open(false, warnings::add);
+            assertThat(latest.manifest().time()).isLessThan(second);
+            assertThat(warnings)
+                    .singleElement()
+                    .asString()
+                    .contains(first + " is damaged: it is missing");
         });
     }
 
@@ -351,6 +358,23 @@ class ChangeLogTest extends SimulatedSqlCases {
             recorded();
             assertThat(at(time, "twice").manifest().hasAllTables()).isFalse();
             assertThat(missing(recorded())).isEmpty();
+        });
+    }
+
+    @Test
+    void aCopyThatIsAlteredAtOnceIsNotTakenForItsSource() {
+        with(() -> {
+            create("moved", "replication", "quorum", "conflict", "lww");
+            backUp();
+            recorded();
+            client.alterTable("moved", Map.of("replication", "raft"));
+            put("moved", "only in the copy");
+            HybridTime time = mark();
+            client.alterTable("moved", Map.of("version_age", "1h"));
+            recorded();
+            HybridTime later = recorded();
+            assertThat(at(time, "moved").manifest().hasAllTables()).isFalse();
+            assertThat(value("moved", later)).isEqualTo("only in the copy");
         });
     }
 }

@@ -3,17 +3,26 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.DatabaseLease;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.EncryptedLocation;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
+import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.job.NontransactionalRows;
 import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.job.VerificationResult;
+import io.capstan.backup.log.LatestMoment;
 import io.capstan.backup.log.Moment;
 import io.capstan.backup.schedule.ScheduledBackups;
 import io.capstan.backup.store.BackupLocation;
+import io.capstan.backup.store.ForwardingLocation;
+import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.job.JobCall;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.StandingWork;
@@ -21,8 +30,12 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.catalog.BackupSchedule;
+import io.capstan.core.catalog.BackupState;
+import io.capstan.core.catalog.StandingJob;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.secret.SecretKeys;
 import io.capstan.core.time.HybridTime;
+import io.capstan.node.Protocols;
 import io.capstan.serving.job.StoredJobs;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sqlsim.process.SqlConnection;
@@ -33,11 +46,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// An encrypted, continuous schedule.
+/// An encrypted, continuous schedule, whose target allows neither overwrites nor deletions.
+@Tag("slow")
 class ScheduledBackupsTest extends SimulatedSqlCases {
     private static final Duration DAY = Duration.ofDays(1);
 
@@ -48,6 +65,7 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
     private SecretKeys keys = SecretKeys.of(Bytes.utf8("a".repeat(32)));
     private final BackupLocation files = new EncryptedLocation(stored, () -> keys, false);
     private List<Grant> grants = List.of(Grant.EVERYTHING);
+    private Predicate<String> refused = _ -> false;
     private SqlConnection sql;
     private SimulatedJobs jobs;
 
@@ -85,7 +103,22 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
                         node.threads(),
                         _ -> new Permissions(grants),
                         () -> keys),
-                (_, _) -> stored);
+                (_, _) ->
+                        new ForwardingLocation(stored) {
+                            @Override
+                            public void write(String name, byte[] content) {
+                                if (exists(name))
+                                    defects.add(new AssertionError("overwrites " + name));
+                                if (refused.test(name))
+                                    throw new BackupException("refuses %s", name);
+                                super.write(name, content);
+                            }
+
+                            @Override
+                            public void delete(String name) {
+                                throw new BackupException("refuses deletions");
+                            }
+                        });
     }
 
     private void call(JobCall.Action action) {
@@ -99,6 +132,76 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
                             BackupSchedule.CODEC.encode(schedule));
                     return true;
                 });
+    }
+
+    private StandingJob job() {
+        return on(sql.process(), () -> new StoredJobs(sql.process().client()).all().getFirst());
+    }
+
+    private static Moment latestIn(BackupLocation target) {
+        return new LatestMoment(target, new MemoryLocation(), TableSelection.ALL)
+                .open(false, _ -> {});
+    }
+
+    private Moment restoreShown() {
+        HybridTime shown = job().checkpoint().reached();
+        assertThat(at(shown).missing()).isEmpty();
+        Moment latest = latestIn(files);
+        assertThat(latest.manifest().time()).isGreaterThanOrEqualTo(shown);
+        return latest;
+    }
+
+    private void watch(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            pass(1);
+            restoreShown();
+        }
+    }
+
+    private void requireRecent() {
+        assertThat(job().checkpoint().reached()).isGreaterThan(now().plusMillis(-6_000));
+    }
+
+    private RestoreJob restore(Moment moment, String database) {
+        var options =
+                new RestoreOptions(
+                        Map.of("sql.capstan", "sql." + database),
+                        Optional.empty(),
+                        Optional.empty(),
+                        true,
+                        false,
+                        Protocols.REGISTRY,
+                        NontransactionalRows.defaultFor(moment));
+        return on(
+                sql.process(),
+                () -> {
+                    RestoreJob job =
+                            RestoreJob.prepare(
+                                    sql.process().client(),
+                                    moment.files(),
+                                    moment.manifest().tables(),
+                                    options,
+                                    new Progress(0, _ -> {}));
+                    job.run();
+                    return job;
+                });
+    }
+
+    private List<Long> inCopy(String query) {
+        return on(
+                sql.process(),
+                () ->
+                        new SqlConnection(sql.process(), "copy", 0, false, _ -> {})
+                                .execute(query)
+                                .numbers());
+    }
+
+    private void createBaskets() {
+        run(
+                sql,
+                "CREATE TABLE baskets (id serial PRIMARY KEY, n int) WITH (replication = multi_primary, shards = 1)",
+                "CREATE INDEX ON baskets (n)",
+                "INSERT INTO baskets (n) VALUES (1)");
     }
 
     private HybridTime now() {
@@ -124,13 +227,18 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
         on(
                 sql.process(),
                 () -> {
+                    new SqlConnection(sql.process(), "shop", 0, false, _ -> {})
+                            .execute("CREATE TABLE t ()");
                     sql.process().client().table("sql.shop").put(StoredCatalog.RESTORE_MARK, mark);
                     return true;
                 });
         schedule = schedule.withRequest();
         call(JobCall.Action.ALTER);
         pass(15);
-        assertThat(at(Moment.latest(files).orElseThrow()).manifest().gaps())
+        assertThat(restoreShown().manifest().table("sql.shop")).isPresent();
+        assertThat(job().problem())
+                .contains("no later moment can be restored yet: sql.shop is missing");
+        assertThat(at(now().plusMillis(-5_000)).manifest().gaps())
                 .extracting(Gap::text)
                 .containsExactly("sql.shop is missing: it was in the middle of a restore");
     }
@@ -139,15 +247,7 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
     void aScheduleStopsWithItsOwnersRightsAndNamesTheWayOut() {
         grants = List.of();
         pass(14);
-        assertThat(
-                        on(
-                                sql.process(),
-                                () ->
-                                        new StoredJobs(sql.process().client())
-                                                .all()
-                                                .getFirst()
-                                                .problem()))
-                .endsWith("capstan backup schedule take-over main");
+        assertThat(job().problem()).endsWith("capstan backup schedule take-over main");
     }
 
     @Test
@@ -186,5 +286,183 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
                 .containsExactly(rows + " is damaged: it is missing (table kv)");
         assertThat(moment.damage())
                 .containsExactly(backup.id() + "/manifest is damaged: it is missing");
+    }
+
+    @Test
+    void newStorageIsSavedAtOnceAndNoMomentWithoutItIsShown() {
+        createBaskets();
+        run(sql, "CREATE TABLE stock (id int PRIMARY KEY)", "INSERT INTO stock VALUES (7)");
+        watch(10);
+        run(
+                sql,
+                "ALTER TABLE stock SET (replication = multi_primary)",
+                "TRUNCATE baskets",
+                "INSERT INTO baskets (n) VALUES (2)");
+        watch(15);
+        requireRecent();
+        restore(restoreShown(), "copy");
+        assertThat(inCopy("SELECT n FROM baskets UNION ALL TABLE stock")).containsExactly(2L, 7L);
+        assertThat(new Backups(files).list()).hasSize(1);
+    }
+
+    @Test
+    void newStorageIsSavedAgainAfterItsLoad() {
+        createBaskets();
+        pass(6);
+        run(sql, "INSERT INTO baskets (n) VALUES (2)");
+        pass(25);
+        restore(restoreShown(), "copy");
+        assertThat(inCopy("SELECT count(*) FROM baskets")).containsExactly(2L);
+    }
+
+    @Test
+    void aTableThatCannotBeSavedHoldsBackTheShownMomentButNotOtherTables() {
+        refused = name -> name.startsWith("extra-");
+        createBaskets();
+        HybridTime created = now();
+        watch(25);
+        assertThat(job().problem()).contains("baskets is missing", "could not be saved");
+        assertThat(
+                        new LatestMoment(files, new MemoryLocation(), TableSelection.ALL)
+                                .before(now())
+                                .orElseThrow())
+                .isLessThan(created);
+        assertThat(
+                        new LatestMoment(
+                                        files,
+                                        new MemoryLocation(),
+                                        new TableSelection(List.of("kv")))
+                                .open(false, _ -> {})
+                                .manifest()
+                                .time())
+                .isGreaterThan(created);
+    }
+
+    @Test
+    void aMomentInPlaceLeavesNewerRowsAndTheirSequence() {
+        createBaskets();
+        run(sql, "CREATE TABLE stock AS SELECT 1 id");
+        pass(30);
+        run(sql, "INSERT INTO baskets (n) VALUES (2)");
+        pass(6);
+        Moment moment = restoreShown();
+        run(
+                sql,
+                "DROP TABLE stock",
+                "SELECT setval('baskets_id_seq', 900000)",
+                "INSERT INTO baskets (n) VALUES (3)");
+        RestoreJob job = restore(moment, "capstan");
+        assertThat(job.keptTables()).containsExactly("capstan/public/baskets");
+        assertThat(job.changes().rows()).isOne();
+        assertThat(run(sql, "SELECT n FROM baskets, stock ORDER BY n")).containsExactly(1L, 2L, 3L);
+        assertThat(run(sql, "SELECT nextval('baskets_id_seq')").getFirst()).isGreaterThan(900_001);
+    }
+
+    @Test
+    void aMomentInPlaceBringsBackATruncatedTable() {
+        createBaskets();
+        pass(30);
+        Moment moment = restoreShown();
+        run(sql, "TRUNCATE baskets");
+        assertThat(restore(moment, "capstan").changes().added()).isOne();
+        pass(3);
+        assertThat(run(sql, "SELECT n FROM baskets")).containsExactly(1L);
+    }
+
+    @Test
+    void anAbandonedTemporaryDatabaseStopsNoBackupAndIsDropped() {
+        run(sql, "CREATE DATABASE restoring_1", "CREATE DATABASE restoring_art");
+        CapstanClient client = sql.process().client();
+        on(
+                sql.process(),
+                () -> {
+                    new DatabaseLease(client, "sql.restoring_1").close();
+                    client.table("sql.restoring_1")
+                            .put(
+                                    StoredCatalog.RESTORE_MARK,
+                                    StoredCatalog.mark(StoredCatalog.Stage.OVERWRITING, 1));
+                    return true;
+                });
+        HybridTime abandoned = now();
+        sql.process().keepRefreshing();
+        schedule = schedule.withRequest();
+        call(JobCall.Action.ALTER);
+        watch(15);
+        requireRecent();
+        assertThat(BackupState.of(job()).last()).isGreaterThan(abandoned);
+        assertThat(restoreShown().manifest().tables())
+                .map(SavedTable::name)
+                .contains("sql.restoring_art")
+                .doesNotContain("sql.restoring_1");
+        assertThat(tableNames()).contains("sql.restoring_1");
+        pass(125);
+        assertThat(tableNames()).contains("sql.restoring_art").doesNotContain("sql.restoring_1");
+    }
+
+    private List<String> tableNames() {
+        return on(
+                sql.process(),
+                () -> {
+                    return sql.process().client().tables().stream().map(TableEntry::name).toList();
+                });
+    }
+
+    @Test
+    void fullBackupsGoOnWithoutTheLog() {
+        refused = name -> name.startsWith("log-");
+        HybridTime stopped = now();
+        schedule = schedule.withRequest();
+        call(JobCall.Action.ALTER);
+        watch(20);
+        assertThat(new Backups(files).list()).hasSize(2);
+        assertThat(job().checkpoint().reached()).isGreaterThan(stopped);
+    }
+
+    @Test
+    void theKeptSizeIncludesTheLog() {
+        long before =
+                stored.folders().stream()
+                        .filter(name -> name.startsWith("log-"))
+                        .mapToLong(stored::sizeBytes)
+                        .sum();
+        pass(20);
+        assertThat(BackupState.of(job()).bytes()).isGreaterThan(before);
+    }
+
+    /// A copy takes its time for each folder, and may miss any file that is written meanwhile.
+    @Test
+    void aCopyOfTheTargetRestoresAtLeastWhatWasShownWhenItBegan() {
+        var random = new Random(1);
+        createBaskets();
+        for (int round = 0; round < 8; round++) {
+            HybridTime shown = job().checkpoint().reached();
+            List<String> earlier =
+                    stored.folders().stream()
+                            .flatMap(folder -> stored.files(folder).stream())
+                            .toList();
+            run(sql, "TRUNCATE baskets", "INSERT INTO baskets (n) VALUES (1)");
+            if (round % 3 == 2) {
+                schedule = schedule.withRequest();
+                call(JobCall.Action.ALTER);
+            }
+            pass(random.nextInt(8));
+            var copy = new MemoryLocation();
+            for (String folder : stored.folders()) {
+                pass(random.nextInt(3));
+                for (String name : stored.files(folder))
+                    if (earlier.contains(name) || random.nextInt(4) > 0)
+                        copy.write(name, stored.read(name, 1 << 20).orElseThrow());
+            }
+            Moment moment = latestIn(new EncryptedLocation(copy, () -> keys, false));
+            assertThat(moment.missing()).isEmpty();
+            assertThat(moment.manifest().time()).isGreaterThanOrEqualTo(shown);
+            assertThat(
+                            VerificationResult.run(
+                                            moment.files(),
+                                            moment.manifest().tables(),
+                                            new Progress(0, _ -> {}))
+                                    .damage())
+                    .isEmpty();
+        }
     }
 }

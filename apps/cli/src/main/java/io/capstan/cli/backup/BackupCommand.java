@@ -51,7 +51,10 @@ public final class BackupCommand {
         return location.withLocation(
                 terminal,
                 target -> {
-                    Stream<Backups.Folder> folders = new Backups(target).list();
+                    Stream<Backups.Folder> folders =
+                            Stream.concat(
+                                    new Backups(target, Backups.Series.UNDO).list(),
+                                    new Backups(target).list());
                     List<String> lines =
                             json
                                     ? folders.map(BackupText::json).toList()
@@ -72,7 +75,7 @@ public final class BackupCommand {
 
     private int verifyFiles(SourceOptions.Source source) {
         Manifest backup = source.manifest();
-        List<String> damage = new ArrayList<>(source.damage());
+        List<String> damage = new ArrayList<>(source.moment().damage());
         damage.addAll(
                 new RateOption()
                         .withProgress(
@@ -88,7 +91,7 @@ public final class BackupCommand {
                     "%s has %s; create a new full backup. `backup restore --skip-damaged` restores"
                             + " the rest",
                     backup.id(), BackupText.count(damage.size(), "damaged file"));
-        if (!source.missing().isEmpty())
+        if (!source.moment().missing().isEmpty())
             throw new BackupException("%s lacks the tables named above", backup.id());
         terminal.out().println(backup.id() + " is intact: " + BackupText.summary(backup));
         return ExitCode.OK;

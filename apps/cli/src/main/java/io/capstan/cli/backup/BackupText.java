@@ -111,10 +111,15 @@ final class BackupText {
         return folder.requireManifest().gaps().isEmpty() ? "complete" : "partial";
     }
 
-    private static List<String> names(Manifest backup) {
+    static List<String> names(Manifest backup) {
         return backup.tables().stream()
                 .map(table -> TableSelection.nameFor(table.groupName()))
                 .distinct()
                 .toList();
+    }
+
+    /// As a shell takes it.
+    static String argument(String text) {
+        return text.matches("[\\w@%+=:,./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

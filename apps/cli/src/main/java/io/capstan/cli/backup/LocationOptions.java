@@ -6,6 +6,7 @@ import io.capstan.backup.store.BackupLocation;
 import io.capstan.backup.store.DirectoryLocation;
 import io.capstan.backup.store.S3Location;
 import io.capstan.backup.store.S3Settings;
+import io.capstan.backup.store.S3Variables;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
@@ -15,11 +16,9 @@ import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.secret.KeyFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -79,6 +78,17 @@ sealed class LocationOptions permits SourceOptions {
         }
     }
 
+    /// What another command needs to open the same target, each after a space.
+    String arguments() {
+        return argument("--s3-config", config) + argument("--key-file", keyFile);
+    }
+
+    private static String argument(String option, @Nullable Path file) {
+        return file == null
+                ? ""
+                : " " + option + " " + BackupText.argument(file.toAbsolutePath().toString());
+    }
+
     private BackupLocation open() {
         if (location.startsWith(S3Location.SCHEME))
             return new S3Location(location, S3Settings.of(variables(config), timeout()));
@@ -99,19 +109,11 @@ sealed class LocationOptions permits SourceOptions {
 
     static Map<String, String> variables(@Nullable Path config) {
         if (config == null) return System.getenv();
-        Map<String, String> variables = new TreeMap<>();
         try {
-            for (String line : Files.readAllLines(config)) {
-                String[] parts = line.split("=", 2);
-                if (parts.length == 2)
-                    variables.put(
-                            parts[0].replaceFirst("^\uFEFF?\\s*(export\\s)?", "").strip(),
-                            parts[1].strip().replaceFirst("^([\"'])(.*)\\1$", "$2"));
-            }
+            return S3Variables.read(config);
         } catch (IOException e) {
             throw new BackupException(
                     "cannot read %s: %s; correct --s3-config", config, IoErrorText.of(e));
         }
-        return variables;
     }
 }

@@ -6,6 +6,7 @@ import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.job.NontransactionalRows;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
@@ -40,6 +41,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Mixin private SourceOptions from = new SourceOptions();
     @Mixin private RateOption rate = new RateOption();
     @Mixin private RestoreConsent consent = new RestoreConsent();
+    @Mixin private UndoOptions undo = new UndoOptions();
 
     @Option(
             names = "--table",
@@ -68,6 +70,13 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Option(names = "--replace", description = "Overwrite and delete rows of existing tables.")
     private boolean replace;
+
+    @Option(
+            names = "--nontransactional",
+            paramLabel = "keep|replace",
+            description =
+                    "With --replace: what becomes of existing tables without transactions (default: a backup replaces their rows; a moment keeps those that are newer than it has them).")
+    private Optional<String> nontransactional = Optional.empty();
 
     @Option(
             names = "--skip-damaged",
@@ -114,6 +123,10 @@ final class RestoreCommand implements Callable<Integer> {
                         || skipPlacement
                         || skipMissing
                         || skipDamaged;
+        if (nontransactional.isPresent()
+                && !(replace && List.of("keep", "replace").contains(nontransactional.get())))
+            throw server.usage(
+                    "--nontransactional takes keep or replace, and belongs to --replace");
         if (withoutAccessKeys && !users)
             throw server.usage("--without-access-keys belongs to --users");
         if (users && hasTableOptions)
@@ -127,31 +140,32 @@ final class RestoreCommand implements Callable<Integer> {
         return from.withSource(
                 terminal,
                 users ? Moment.USERS : new TableSelection(tables),
+                skipMissing,
                 source -> server.withClient(terminal, client -> restore(client, source)));
     }
 
     private int restore(CapstanClient client, SourceOptions.Source source) {
         Manifest backup = source.manifest();
         BackupLocation target = source.files();
-        String instead = source.isMoment() ? "another manifest" : "the other copy";
-        source.damage().forEach(text -> note(text + "; using " + instead));
+        source.moment().damage().forEach(text -> note(text + "; the restore does without it"));
         if (users) return restoreUsers(client, target, backup);
         BackupText.warnings(backup, tables).forEach(terminal.err()::println);
-        if (!source.missing().isEmpty() && !skipMissing)
+        if (!source.moment().missing().isEmpty() && !skipMissing)
             throw new BackupException(
-                    "nothing was restored; name another time with --at, choose other tables with --table, or restore the rest with --skip-missing");
-        if (source.isMoment()) repetition = "the same command with --at " + backup.instant();
+                    "nothing was restored; %s, choose other tables with --table, or restore the rest with --skip-missing",
+                    source.earlierTime(new TableSelection(tables)));
+        if (source.moment().isFromLog())
+            repetition = "the same command with --at " + backup.instant();
         List<SavedTable> all = new ArrayList<>(backup.tables());
         if (all.removeIf(RestoreCommand::holdsUsers))
             terminal.err().println("note: the backup also has users; --users restores them");
         int code =
                 restoreTables(
                         client,
-                        target,
-                        backup,
+                        source,
                         new TableSelection(tables)
                                 .select(all, SavedTable::groupName, "backup " + backup.id()));
-        return source.missing().isEmpty() ? code : ExitCode.FAILED;
+        return source.moment().missing().isEmpty() ? code : ExitCode.FAILED;
     }
 
     private static boolean holdsUsers(SavedTable table) {
@@ -172,10 +186,9 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private int restoreTables(
-            CapstanClient client,
-            BackupLocation target,
-            Manifest backup,
-            List<SavedTable> selected) {
+            CapstanClient client, SourceOptions.Source source, List<SavedTable> selected) {
+        Manifest backup = source.manifest();
+        BackupLocation target = source.files();
         VerificationResult files =
                 rate.withProgress(
                         terminal, progress -> VerificationResult.run(target, selected, progress));
@@ -186,7 +199,18 @@ final class RestoreCommand implements Callable<Integer> {
                             + " restore the rest with --skip-damaged");
         var options =
                 new RestoreOptions(
-                        newNames, replicas, shards, replace, skipPlacement, Protocols.REGISTRY);
+                        newNames,
+                        replicas,
+                        shards,
+                        replace,
+                        skipPlacement,
+                        Protocols.REGISTRY,
+                        nontransactional
+                                .map(choice ->
+                                        choice.equals("keep")
+                                                ? NontransactionalRows.KEEP
+                                                : NontransactionalRows.REPLACE)
+                                .orElse(NontransactionalRows.defaultFor(source.moment())));
         Progress progress = rate.progress(terminal);
         RestoreJob job =
                 RateOption.showing(
@@ -196,10 +220,18 @@ final class RestoreCommand implements Callable<Integer> {
                                 RestoreJob.prepare(
                                         client, target, files.intact(), options, progress));
         job.warnings().forEach(text -> terminal.err().println("warning: " + text));
+        for (String name : job.keptTables())
+            terminal.err()
+                    .println(
+                            "warning: "
+                                    + name
+                                    + " stays as it is now, because the backup lacks its later writes; --nontransactional replace takes the saved rows");
+        if (job.isEmpty() && !selected.isEmpty())
+            throw new BackupException("nothing was restored, for the reasons above");
         // Counting reads all rows once more, which a script would only wait for.
         if (replace && consent.asks())
             consent.require(RateOption.showing(progress, terminal, job::preview), terminal);
-        long changed = RateOption.showing(progress, terminal, () -> run(job));
+        long changed = RateOption.showing(progress, terminal, () -> run(job, source.target()));
         // After the rows: a limit needs its table, and would slow the restore down.
         if (tables.isEmpty())
             new SavedSettings(backup.settings()).restore(client, replace, this::note);
@@ -217,9 +249,10 @@ final class RestoreCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private long run(RestoreJob job) {
+    private long run(RestoreJob job, BackupLocation target) {
         try {
-            return job.run(undo -> RestoreConsent.printUndo(undo, terminal));
+            var _ = undo.run(job, Optional.of(target), from, terminal);
+            return job.changes().rows();
         } catch (CapstanException | BackupException e) {
             if (!job.isIncomplete()) throw e;
             throw new BackupException(

@@ -1,7 +1,6 @@
 package io.capstan.cli.backup;
 
 import io.capstan.backup.BackupException;
-import io.capstan.backup.cluster.UndoPoint;
 import io.capstan.backup.job.RestoreChanges;
 import io.capstan.cli.common.Terminal;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +33,13 @@ final class RestoreConsent {
                         changes.added(),
                         changes.overwritten(),
                         changes.deleted());
+        list(
+                "it overwrites or deletes",
+                changes.lostByTable().entrySet().stream()
+                        .map(each ->
+                                BackupText.count(each.getValue(), "row") + " in " + each.getKey())
+                        .toList(),
+                terminal);
         list("it drops the tables", changes.droppedTables(), terminal);
         list("it brings back the SQL tables", changes.returningTables(), terminal);
         if (!asks()) return;
@@ -46,17 +52,5 @@ final class RestoreConsent {
 
     private static void list(String lead, List<String> tables, Terminal terminal) {
         if (!tables.isEmpty()) terminal.err().println(lead + " " + String.join(", ", tables));
-    }
-
-    /// Before the first change, so that an interrupted restore has printed it too.
-    static void printUndo(UndoPoint undo, Terminal terminal) {
-        // Erases the progress line, which is on the same screen.
-        if (Boolean.getBoolean("capstan.terminal.err")) terminal.err().printf("\r\033[K");
-        for (String table : undo.tables())
-            terminal.out()
-                    .printf(
-                            "to undo this within version_age: capstan table restore %s --at %s%n",
-                            table, undo.time());
-        terminal.out().flush();
     }
 }

@@ -1,9 +1,11 @@
 package io.capstan.cli.backup;
 
 import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.DatabaseLease;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.job.TableExtract;
@@ -14,6 +16,7 @@ import io.capstan.cli.sql.TableTransfer;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.node.Protocols;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.TemporaryDatabase;
 import io.capstan.sqlstore.change.SqlTableName;
 import java.sql.SQLException;
 import java.util.HexFormat;
@@ -105,7 +108,7 @@ final class RestoreTableCommand implements Callable<Integer> {
         // Tables that a moment lacks stand in it as empty ones.
         List<SavedTable> saved =
                 backup.tables().stream()
-                        .filter(each -> source.missing().isEmpty() || each.rows() > 0)
+                        .filter(each -> source.moment().missing().isEmpty() || each.rows() > 0)
                         .toList();
         return TableExtract.of(
                 source.files(),
@@ -128,7 +131,8 @@ final class RestoreTableCommand implements Callable<Integer> {
             TableTransfer copy)
             throws SQLException {
         String temporary =
-                "restoring_" + HexFormat.of().toHexDigits((int) client.runtime().randomLong());
+                TemporaryDatabase.NAME_PREFIX
+                        + HexFormat.of().toHexDigits((int) client.runtime().randomLong());
         int nodes = client.nodes().size();
         boolean fits =
                 extract.tables().stream()
@@ -150,18 +154,16 @@ final class RestoreTableCommand implements Callable<Integer> {
                         "note: if interrupted, clean up with: DROP DATABASE IF EXISTS "
                                 + temporary);
         try {
-            var _ =
-                    rate.withProgress(
-                            terminal,
-                            progress ->
-                                    RestoreJob.prepare(
-                                                    client,
-                                                    source.scratch(),
-                                                    extract.tables(),
-                                                    options,
-                                                    progress)
-                                            .run());
-            TableTransfer.Result result = copy.from(temporary, extract.catalog(), extract.table());
+            Progress progress = rate.progress(terminal);
+            RestoreJob job =
+                    RestoreJob.prepare(
+                            client, source.scratch(), extract.tables(), options, progress);
+            job.createDatabases();
+            TableTransfer.Result result;
+            try (var _ = new DatabaseLease(client, KeyspaceNames.ofDatabase(temporary))) {
+                var _ = RateOption.showing(progress, terminal, job::run);
+                result = copy.from(temporary, extract.catalog(), extract.table());
+            }
             terminal.out()
                     .printf(
                             "restored %s as %s: %s as of %s%n",

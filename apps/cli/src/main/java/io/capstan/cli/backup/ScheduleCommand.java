@@ -4,10 +4,15 @@ import io.capstan.backup.BackupException;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
+import io.capstan.client.net.ClientRuntime;
 import io.capstan.client.net.job.StandingJobs;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.BackupSchedule;
+import io.capstan.core.catalog.BackupState;
+import io.capstan.core.catalog.StandingJob;
+import io.capstan.core.consistency.Durations;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -24,6 +29,11 @@ import picocli.CommandLine.Parameters;
 final class ScheduleCommand {
     private static final String KIND = BackupSchedule.KIND;
     private static final String NAME_HELP = "The schedule.";
+
+    /// How long `run` waits at least. A schedule needs some seconds to start again.
+    private static final Duration MIN_WAIT = Duration.ofSeconds(30);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private final Terminal terminal;
 
@@ -59,7 +69,7 @@ final class ScheduleCommand {
                                 name,
                                 BackupSchedule.CODEC.encode(
                                         options.applyTo(BackupSchedule.daily(target))),
-                                options.credentials(target, true)));
+                                options.credentials(jobs.client(), target, true, terminal)));
     }
 
     @Command(
@@ -79,13 +89,13 @@ final class ScheduleCommand {
                             KIND,
                             name,
                             BackupSchedule.CODEC.encode(options.applyTo(old)),
-                            options.credentials(old.target(), false));
+                            options.credentials(jobs.client(), old.target(), false, terminal));
                 });
     }
 
     @Command(
             name = "run",
-            description = "Begins a full backup now.",
+            description = "Asks for a full backup now, and waits until it has begun.",
             mixinStandardHelpOptions = true)
     int run(
             @Mixin ServerOptions server,
@@ -104,6 +114,7 @@ final class ScheduleCommand {
                             BackupSchedule.CODEC.encode(
                                     BackupSchedule.of(status.job()).withRequest()),
                             Bytes.EMPTY);
+                    awaitBeginning(jobs, status.job(), server.requestTimeout());
                 });
     }
 
@@ -166,6 +177,24 @@ final class ScheduleCommand {
                                 .forEach(terminal.out()::println);
                     return ExitCode.OK;
                 });
+    }
+
+    /// `before` is the job without the request.
+    private static void awaitBeginning(StandingJobs jobs, StandingJob before, Duration deadline) {
+        ClientRuntime runtime = jobs.client().runtime();
+        Duration wait = deadline.compareTo(MIN_WAIT) > 0 ? deadline : MIN_WAIT;
+        long untilNanos = runtime.monotonicNanos() + wait.toNanos();
+        for (; ; runtime.sleep(POLL_INTERVAL)) {
+            StandingJob job = jobs.get(KIND, before.name()).job();
+            BackupState state = BackupState.of(job);
+            if (state.requests() > BackupSchedule.of(before).requests()
+                    || !List.of("", BackupState.of(before).running()).contains(state.running()))
+                return;
+            if (runtime.monotonicNanos() - untilNanos > 0)
+                throw new BackupException(
+                        "no backup has begun within %s%s. The request stays; see capstan backup schedule list",
+                        Durations.format(wait), job.detail().isEmpty() ? "" : ": " + job.detail());
+        }
     }
 
     private int change(ServerOptions server, String done, Consumer<StandingJobs> request) {

@@ -3,14 +3,18 @@ package io.capstan.cli.backup;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.store.S3Location;
 import io.capstan.backup.store.S3Settings;
+import io.capstan.cli.common.Terminal;
+import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.format.Feature;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.format.DateTimeParseException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +98,13 @@ final class ScheduleOptions {
             description = "As for `backup create`. The cluster stores these credentials.")
     private @Nullable Path config;
 
+    @Option(
+            names = "--s3-credentials-file",
+            paramLabel = "FILE",
+            description =
+                    "A file of every node, within its jobs.folders, with the key and any session token. Nodes read it for each request, and store no credentials.")
+    private @Nullable Path credentialsFile;
+
     BackupSchedule applyTo(BackupSchedule old) {
         if (rate.orElse(0L) < 0) throw new BackupException("--rate cannot be negative");
         return new BackupSchedule(
@@ -120,9 +131,20 @@ final class ScheduleOptions {
     }
 
     /// Empty if the schedule needs none, or keeps those that it has.
-    Bytes credentials(String target, boolean isNew) {
-        return target.startsWith(S3Location.SCHEME) && (isNew || config != null)
-                ? S3Settings.encode(LocationOptions.variables(config))
-                : Bytes.EMPTY;
+    Bytes credentials(CapstanClient client, String target, boolean isNew, Terminal terminal) {
+        boolean isS3 = target.startsWith(S3Location.SCHEME);
+        if (credentialsFile != null) {
+            if (!isS3) throw new BackupException("--s3-credentials-file needs an S3 target");
+            client.requireActive(Feature.BACKUP_SUPPLEMENTS, "--s3-credentials-file");
+            return S3Settings.encode(
+                    LocationOptions.variables(config), credentialsFile.toAbsolutePath());
+        }
+        if (!isS3 || (!isNew && config == null)) return Bytes.EMPTY;
+        Map<String, String> variables = LocationOptions.variables(config);
+        if (!variables.getOrDefault("AWS_SESSION_TOKEN", "").isBlank())
+            terminal.err()
+                    .println(
+                            "warning: the schedule stores AWS_SESSION_TOKEN, and backups stop when that expires; with --s3-credentials-file the nodes read renewed credentials");
+        return S3Settings.encode(variables);
     }
 }

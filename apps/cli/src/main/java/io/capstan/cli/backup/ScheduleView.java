@@ -9,6 +9,8 @@ import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.catalog.BackupState;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.consistency.Durations;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.json.JsonObject;
 import java.util.ArrayList;
@@ -17,7 +19,11 @@ import java.util.Optional;
 
 /// Describes a schedule for people and as JSON.
 public record ScheduleView(
-        StandingJobs.Status status, BackupSchedule schedule, BackupState state, HybridTime now) {
+        StandingJobs.Status status,
+        BackupSchedule schedule,
+        BackupState state,
+        HybridTime now,
+        boolean hasNontransactionalTables) {
     static List<ScheduleView> all(CapstanClient client) {
         return new StandingJobs(client)
                 .list(BackupSchedule.KIND).stream()
@@ -26,7 +32,12 @@ public record ScheduleView(
                                         each,
                                         BackupSchedule.of(each.job()),
                                         BackupState.of(each.job()),
-                                        Snapshot.clusterTime(client)))
+                                        Snapshot.clusterTime(client),
+                                        client.tables().stream()
+                                                .anyMatch(table ->
+                                                        !table.id().equals(TableId.SYSTEM)
+                                                                && !table.policy()
+                                                                        .has(Trait.TRANSACTIONS))))
                         .toList();
     }
 
@@ -73,7 +84,17 @@ public record ScheduleView(
                 + (status.isPaused() ? " (paused): " : ": ")
                 + restorable()
                         .map(time -> "restorable up to " + withAge(time))
-                        .orElse("nothing can be restored yet");
+                        .orElse("nothing can be restored yet")
+                + nontransactional()
+                        .map(time ->
+                                "; tables without transactions at least up to " + withAge(time))
+                        .orElse("");
+    }
+
+    /// The log has none of their changes, and supplements have only some of these tables.
+    private Optional<HybridTime> nontransactional() {
+        return known(state.last())
+                .filter(_ -> schedule.isContinuous() && hasNontransactionalTables);
     }
 
     List<String> details() {
@@ -96,7 +117,7 @@ public record ScheduleView(
                                         + Moment.text(time)
                                         + ", "
                                         + BackupText.size(state.bytes())
-                                        + " in full backups"));
+                                        + (schedule.isContinuous() ? " with the log" : "")));
         known(state.last())
                 .ifPresent(time ->
                         lines.add(
@@ -138,6 +159,8 @@ public record ScheduleView(
                                 .put("last_backup", Moment.text(time))
                                 .put("bytes", state.bytes())
                                 .put("writers", state.writers()));
+        nontransactional()
+                .ifPresent(time -> object.put("nontransactional_age_seconds", ageSeconds(time)));
         return object.put("problem", status.job().detail()).toString();
     }
 }

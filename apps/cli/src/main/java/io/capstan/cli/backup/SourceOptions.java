@@ -3,10 +3,9 @@ package io.capstan.cli.backup;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
-import io.capstan.backup.format.ChangeLog;
 import io.capstan.backup.format.DamagedFileException;
-import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
+import io.capstan.backup.log.LatestMoment;
 import io.capstan.backup.log.Moment;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.backup.store.DirectoryLocation;
@@ -18,7 +17,6 @@ import io.capstan.server.port.IoErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine.Option;
@@ -26,23 +24,26 @@ import picocli.CommandLine.Parameters;
 
 /// Chooses what a command reads from a target: a backup, or a moment of a continuous backup.
 final class SourceOptions extends LocationOptions {
-    private static final long USUAL_LAG_MILLIS = 15_000;
+    /// `scratch` is for temporary files.
+    record Source(Moment moment, BackupLocation target, BackupLocation scratch) {
+        Manifest manifest() {
+            return moment.manifest();
+        }
 
-    /// `damage` is what is wrong with manifests that it does without. `scratch` is for temporary
-    /// files.
-    record Source(
-            Manifest manifest,
-            BackupLocation files,
-            BackupLocation scratch,
-            List<String> damage,
-            boolean isMoment) {
-        /// What a moment lacks altogether. A partial backup only warns, because it said so when it
-        /// was taken.
-        List<String> missing() {
-            return manifest.gaps().stream()
-                    .filter(gap -> isMoment && gap.isLeftOut())
-                    .map(Gap::text)
-                    .toList();
+        BackupLocation files() {
+            return moment.files();
+        }
+
+        /// Advice for a moment that lacks tables.
+        String earlierTime(TableSelection selection) {
+            Optional<HybridTime> time;
+            try {
+                time = new LatestMoment(target, scratch, selection).before(manifest().time());
+            } catch (BackupException _) {
+                time = Optional.empty();
+            }
+            return time.map(found -> "take the complete moment --at " + Moment.text(found))
+                    .orElse("name another time with --at");
         }
     }
 
@@ -61,17 +62,25 @@ final class SourceOptions extends LocationOptions {
     private Optional<Instant> at = Optional.empty();
 
     int withSource(Terminal terminal, TableSelection selection, ToIntFunction<Source> action) {
+        return withSource(terminal, selection, false, action);
+    }
+
+    int withSource(
+            Terminal terminal,
+            TableSelection selection,
+            boolean skipsMissing,
+            ToIntFunction<Source> action) {
         return withLocation(
                 terminal,
                 target -> {
                     Path folder = createFolder();
                     try {
+                        BackupLocation scratch = withKeys(new DirectoryLocation(folder));
                         return action.applyAsInt(
-                                open(
-                                        terminal,
+                                new Source(
+                                        open(terminal, target, scratch, selection, skipsMissing),
                                         target,
-                                        withKeys(new DirectoryLocation(folder)),
-                                        selection));
+                                        scratch));
                     } finally {
                         TemporaryFolders.remove(folder, "capstan backup", terminal);
                     }
@@ -86,57 +95,29 @@ final class SourceOptions extends LocationOptions {
         }
     }
 
-    private Source open(
+    private Moment open(
             Terminal terminal,
             BackupLocation target,
             BackupLocation scratch,
-            TableSelection selection) {
+            TableSelection selection,
+            boolean skipsMissing) {
         var backups = new Backups(target);
         Optional<String> named = Optional.of(id).filter(text -> !text.equals(Backups.LATEST));
         try (var _ = new ProgressLine(() -> "reading the backup and its log", terminal.err())) {
-            Optional<HybridTime> time =
-                    at.map(Moment::of)
-                            .or(() -> named.isPresent() ? Optional.empty() : latestMoment(backups));
-            if (at.isEmpty()) time.ifPresent(latest -> warnIfLogGoesOn(target, latest, terminal));
-            if (time.isEmpty()) {
-                Backups.Folder folder = backups.find(id);
-                return new Source(
-                        folder.requireManifest(), target, scratch, folder.damage(), false);
-            }
-            Moment moment =
-                    Moment.open(
-                            target,
-                            scratch,
-                            time.get(),
-                            selection,
-                            named.map(base -> backups.find(base).requireManifest()));
-            return new Source(moment.manifest(), moment.files(), scratch, moment.damage(), true);
+            if (at.isPresent())
+                return Moment.open(
+                        target,
+                        scratch,
+                        Moment.of(at.get()),
+                        selection,
+                        named.map(base -> backups.find(base).requireManifest()));
+            if (named.isPresent()) return Moment.ofBackup(target, backups.find(id));
+            return new LatestMoment(target, scratch, selection)
+                    .open(skipsMissing, text -> terminal.err().println("warning: " + text));
         } catch (DamagedFileException e) {
             throw new BackupException(
-                    "%s; nothing was changed. Name an earlier time with --at, or the id of another backup",
+                    "%s; nothing was changed. Without --at, the last complete moment is taken; or name the id of another backup",
                     e.getMessage());
         }
-    }
-
-    private static void warnIfLogGoesOn(
-            BackupLocation target, HybridTime latest, Terminal terminal) {
-        var log = new ChangeLog(target);
-        HybridTime end = log.read(log.newest().orElseThrow()).until();
-        if (end.isAfter(latest.plusMillis(USUAL_LAG_MILLIS)))
-            terminal.err()
-                    .printf(
-                            "warning: the log goes on until %s, but lacks some table after %s; --at with --table may restore the others later%n",
-                            Moment.text(end), Moment.text(latest));
-    }
-
-    /// A backup that somebody took by hand may be newer than a log that has stopped.
-    private static Optional<HybridTime> latestMoment(Backups backups) {
-        return Moment.latest(backups.target())
-                .filter(time ->
-                        backups.find(Backups.LATEST)
-                                .manifest()
-                                .filter(backup ->
-                                        !backup.isScheduled() && backup.time().isAfter(time))
-                                .isEmpty());
     }
 }

@@ -4,6 +4,7 @@ import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.NontransactionalRows;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
@@ -48,6 +49,7 @@ public final class TableRestoreCommand implements Callable<Integer> {
     @Mixin private ServerOptions server = new ServerOptions();
     @Mixin private RateOption rate = new RateOption();
     @Mixin private RestoreConsent consent = new RestoreConsent();
+    @Mixin private UndoOptions undo = new UndoOptions();
 
     @Parameters(paramLabel = "NAME", description = "The table; sql.NAME is a SQL database.")
     private String name = "";
@@ -105,7 +107,7 @@ public final class TableRestoreCommand implements Callable<Integer> {
         try {
             Manifest past = copyPast(client, target);
             job = RestoreJob.prepare(client, target, past.tables(), options(), progress);
-            if (newName.isEmpty()) job.keepQuorumTables();
+
             job.warnings().forEach(text -> terminal.err().println("warning: " + text));
             if (newName.isEmpty())
                 consent.require(RateOption.showing(progress, terminal, job::preview), terminal);
@@ -128,13 +130,14 @@ public final class TableRestoreCommand implements Callable<Integer> {
                 .printf(
                         "note: if interrupted, continue with: capstan backup restore %s %s%n",
                         folder,
-                        newName.map(other -> "--rename " + name + "=" + other).orElse("--replace")
+                        newName.map(other -> "--rename " + name + "=" + other)
+                                        .orElse("--replace --nontransactional keep")
                                 + (skipPlacement ? " --skip-placement" : ""));
         var _ =
                 RateOption.showing(
                         progress,
                         terminal,
-                        () -> job.run(undo -> RestoreConsent.printUndo(undo, terminal)));
+                        () -> undo.run(job, Optional.empty(), new LocationOptions(), terminal));
     }
 
     private RestoreOptions options() {
@@ -144,7 +147,8 @@ public final class TableRestoreCommand implements Callable<Integer> {
                 Optional.empty(),
                 newName.isEmpty(),
                 skipPlacement,
-                Protocols.REGISTRY);
+                Protocols.REGISTRY,
+                NontransactionalRows.KEEP);
     }
 
     private void requireRestorable(CapstanClient client) {

@@ -47,6 +47,7 @@ public final class ServerOptions {
                     "backup create",
                     "restore",
                     "restore-table",
+                    "schedule run",
                     "table alter",
                     "shard verify",
                     "capstan top",

@@ -36,6 +36,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "It writes up to 4 MiB into the data folder, and deletes that again.",
+            "Every node does the same with a small file in each of its jobs.folders.",
             "Exit codes: 0 no check failed, 1 at least one did, 64 wrong usage."
         })
 public final class DoctorCommand implements Callable<Integer> {
@@ -92,6 +93,7 @@ public final class DoctorCommand implements Callable<Integer> {
                         named,
                         server::credentials,
                         this::print);
+        new JobFolderChecks(server::credentials, this::print).run(requirements.jobFolders(), nodes);
         return failed ? ExitCode.FAILED : ExitCode.OK;
     }
 

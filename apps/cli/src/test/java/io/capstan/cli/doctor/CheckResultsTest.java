@@ -28,7 +28,8 @@ class CheckResultsTest {
                     Duration.ofMillis(100),
                     Duration.ofSeconds(1),
                     72L << 20,
-                    776L << 20);
+                    776L << 20,
+                    List.of());
     private static final Address NODE = new Address("n2", 7400);
 
     private static Verdict offset(int aheadMillis) {

@@ -123,4 +123,15 @@ class DoctorCommandTest {
         assertThat(code).as(file + out.toString()).isEqualTo(ExitCode.FAILED);
         assertThat(lines()).anyMatch(line -> line.matches("FAIL  disk +/proc/self cannot be .*"));
     }
+
+    @Test
+    void aJobFolderThatCannotBeWrittenIsNamed() throws IOException {
+        Path file = Files.createFile(folder.resolve("file"));
+        doctor("--join", listen, "--job-folders", folder + "," + file);
+        assertThat(lines())
+                .contains("PASS  folders  this command can write to " + folder)
+                .anyMatch(line ->
+                        line.startsWith(
+                                "WARN  folders  this command cannot save backups in " + file));
+    }
 }

@@ -25,7 +25,8 @@ public record MachineRequirements(
         Duration heartbeat,
         Duration electionTimeout,
         long segmentBytes,
-        long spaceBytes) {
+        long spaceBytes,
+        List<Path> jobFolders) {
     private static final Path DEFAULT_DATA = Path.of("capstan-data");
 
     public static MachineRequirements of(Configuration given) {
@@ -45,6 +46,7 @@ public record MachineRequirements(
                 segment + reserve,
                 segment * given.of(HostSchema.MAX_SEGMENTS)
                         + reserve
-                        + 2 * given.of(HostSchema.FLUSH_AFTER));
+                        + 2 * given.of(HostSchema.FLUSH_AFTER),
+                given.find(NodeSchema.JOB_FOLDERS).orElse(List.of()));
     }
 }

@@ -15,10 +15,12 @@ import java.util.function.Function;
 /// Exports how much each schedule of backups would lose.
 final class BackupMetrics {
     private final MultiGauge age;
+    private final MultiGauge nontransactionalAge;
     private final MultiGauge overdue;
 
     BackupMetrics(MeterRegistry registry) {
         age = gauge(Metric.BACKUP_AGE, registry);
+        nontransactionalAge = gauge(Metric.BACKUP_NONTRANSACTIONAL_AGE, registry);
         overdue = gauge(Metric.BACKUP_OVERDUE, registry);
     }
 
@@ -42,6 +44,13 @@ final class BackupMetrics {
                         job.checkpoint().reached().equals(HybridTime.ZERO)
                                 ? BackupState.of(job).created()
                                 : job.checkpoint().reached());
+        showTimeSince(
+                nontransactionalAge,
+                jobs,
+                job -> {
+                    BackupState state = BackupState.of(job);
+                    return state.last().equals(HybridTime.ZERO) ? state.created() : state.last();
+                });
         showTimeSince(overdue, jobs, job -> BackupState.of(job).nextDue(BackupSchedule.of(job)));
     }
 

@@ -235,6 +235,13 @@ enum Metric {
             "age of the last moment that a schedule can restore, or of a schedule without one",
             "name",
             "continuous"),
+    BACKUP_NONTRANSACTIONAL_AGE(
+            Kind.GAUGE,
+            "capstan.backup.nontransactional.age",
+            "capstan_backup_nontransactional_age_seconds",
+            "the greatest age that a table without transactions has in that moment",
+            "name",
+            "continuous"),
     BACKUP_OVERDUE(
             Kind.GAUGE,
             "capstan.backup.overdue",

@@ -14,7 +14,7 @@ import io.capstan.core.wire.WireWriter;
 /// | component | meaning |
 /// | --- | --- |
 /// | `first`, `last` | the times of the oldest and newest backups that leave nothing out |
-/// | `bytes` | the size of all kept backups, without the log |
+/// | `bytes` | the size of all kept backups and of the log |
 /// | `running` | the id of the backup whose parts the nodes are to save; may be empty |
 /// | `writers` | how many nodes wrote the last backup |
 /// | `requests` | how many of the schedule's requests are done |

@@ -209,6 +209,10 @@ public enum Feature {
     /// node would fail those moves, and ignore a pause.
     MORE_JOBS(14),
 
+    /// The supplements of continuous backups, temporary databases, and credentials in a file. An
+    /// older node would delete neither of the first two, and not read the file.
+    BACKUP_SUPPLEMENTS(15),
+
     /// The shard programs of Redis's gateway, and programs on memory tables. An older node could
     /// not apply their entries.
     REDIS(14),

@@ -1,5 +1,7 @@
 package io.capstan.backup.cluster;
 
+import io.capstan.backup.row.RowCursor;
+import io.capstan.backup.row.SavedRow;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
 import io.capstan.client.net.Table;
@@ -33,5 +35,14 @@ public record RedisDatabase(Table table) {
     /// False, and it stays open, if a command has changed it since it had this [#state].
     public boolean closeIfUnchanged(Optional<Bytes> state) {
         return table.compareAndSet(LoadingMark.KEY, state, LoadingMark.VALUE);
+    }
+
+    /// Whether these rows are those of a database that a restore has closed.
+    public static boolean isClosedIn(RowCursor rows) {
+        SavedRow state =
+                rows.filter(row -> row.routingKey().compareTo(LoadingMark.KEY) >= 0).next();
+        return state != null
+                && state.routingKey().equals(LoadingMark.KEY)
+                && state.values().getFirst().bytes().equals(LoadingMark.VALUE);
     }
 }

@@ -6,6 +6,7 @@ import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StoredCatalog;
 import java.util.Map;
@@ -13,6 +14,9 @@ import java.util.TreeMap;
 
 /// Reads the SQL engine's own rows, which are at the start of a database's main table.
 public final class SavedSqlCatalog {
+    public static final KeyRange RANGE =
+            new KeyRange(StoredCatalog.PREFIX, StoredCatalog.PREFIX.prefixEnd());
+
     private SavedSqlCatalog() {}
 
     /// Whether this is the main table of a database, `sql.NAME`.

@@ -208,11 +208,13 @@ public final class Snapshot {
     /// Throws for a database of Redis that is half restored. Its backup could not be restored, and
     /// must not count as one that lets retention delete the earlier ones.
     public void requireWhole(TableEntry table) {
-        if (!GatewayTables.isOfRedis(table.name(), table.policy().keepsPrefixes())) return;
-        SavedRow state =
-                read(table, new KeyRange(LoadingMark.KEY, LoadingMark.KEY.prefixEnd())).next();
-        if (state != null && state.values().getFirst().bytes().equals(LoadingMark.VALUE))
-            throw new UnreadableTableException(table);
+        if (isClosedRedis(table)) throw new UnreadableTableException(table);
+    }
+
+    public boolean isClosedRedis(TableEntry table) {
+        return GatewayTables.isOfRedis(table.name(), table.policy().keepsPrefixes())
+                && RedisDatabase.isClosedIn(
+                        read(table, new KeyRange(LoadingMark.KEY, LoadingMark.KEY.prefixEnd())));
     }
 
     /// Why the rows read so far may have only a part of some transaction.

@@ -20,6 +20,10 @@ public record TableSelection(List<String> names) {
         return nameFor(SavedTable.empty(table.name(), table.policy()).groupName());
     }
 
+    public boolean includes(String name) {
+        return names.isEmpty() || names.contains(name);
+    }
+
     /// Refuses a name that selects nothing. `place` says for that message where the tables are.
     public <T> List<T> select(List<T> tables, Function<T, String> nameOf, String place) {
         List<String> known =
@@ -35,8 +39,6 @@ public record TableSelection(List<String> names) {
                         "%s has no table '%s'; choose from %s. SQL tables go with their database,"
                                 + " sql.NAME, and those of a gateway with each other",
                         place, name, known);
-        return tables.stream()
-                .filter(table -> names.isEmpty() || names.contains(nameFor(nameOf.apply(table))))
-                .toList();
+        return tables.stream().filter(table -> includes(nameFor(nameOf.apply(table)))).toList();
     }
 }

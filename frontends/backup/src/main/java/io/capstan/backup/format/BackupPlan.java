@@ -10,6 +10,7 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// How the nodes share the work of one scheduled backup. It is the first file of the backup's
 /// folder and the last to be deleted, so it also marks the folder as the schedule's own.
@@ -65,7 +66,7 @@ public record BackupPlan(String id, HybridTime time, NodeId coordinator, List<Pa
     public void writeReceipt(BackupLocation target, Part part, Receipt receipt) {
         CheckedFile.write(
                 target,
-                receiptName(part),
+                receiptName(part, receipt.node),
                 out ->
                         ManifestFile.writeList(
                                 out.i64(receipt.node.value()).varint(receipt.rows),
@@ -74,9 +75,16 @@ public record BackupPlan(String id, HybridTime time, NodeId coordinator, List<Pa
     }
 
     public Optional<Receipt> receipt(BackupLocation target, Part part) {
+        return Stream.of(part.node, coordinator)
+                .distinct()
+                .flatMap(writer -> readReceipt(target, receiptName(part, writer)).stream())
+                .findFirst();
+    }
+
+    private static Optional<Receipt> readReceipt(BackupLocation target, String name) {
         return CheckedFile.read(
                 target,
-                receiptName(part),
+                name,
                 in ->
                         new Receipt(
                                 new NodeId(in.i64()),
@@ -84,7 +92,9 @@ public record BackupPlan(String id, HybridTime time, NodeId coordinator, List<Pa
                                 ManifestFile.readList(in, () -> ManifestFile.readFile(in))));
     }
 
-    private String receiptName(Part part) {
-        return id + "/part-" + part.number;
+    /// The coordinator may save another node's part at the same time, and must not overwrite its
+    /// receipt.
+    private String receiptName(Part part, NodeId writer) {
+        return id + "/part-" + part.number + (writer.equals(part.node) ? "" : "-taken");
     }
 }

@@ -11,11 +11,40 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Finds the backups in a target. Their ids begin with their start in UTC, so they sort by age.
-public record Backups(BackupLocation target) {
+public record Backups(BackupLocation target, Series series) {
+    /// Each has its own prefix of ids, so only an ordinary backup can be the latest.
+    public enum Series {
+        ORDINARY(""),
+        /// The tables without transactions that got new storage after a scheduled backup.
+        SUPPLEMENT("extra-"),
+        /// What a restore was about to overwrite.
+        UNDO("undo-");
+
+        private final String prefix;
+
+        Series(String prefix) {
+            this.prefix = prefix;
+        }
+
+        public String newId(HybridTime start, long random) {
+            return prefix + Backups.newId(start, random);
+        }
+
+        boolean has(String id) {
+            return id.startsWith(prefix) && ID.matcher(id.substring(prefix.length())).matches();
+        }
+    }
+
+    public Backups(BackupLocation target) {
+        this(target, Series.ORDINARY);
+    }
+
     /// Stands for the id of the newest complete backup.
     public static final String LATEST = "latest";
 
@@ -56,7 +85,7 @@ public record Backups(BackupLocation target) {
     }
 
     static boolean isId(String text) {
-        return ID.matcher(text).matches();
+        return Stream.of(Series.values()).anyMatch(each -> each.has(text));
     }
 
     public static List<String> manifestNames(String id) {
@@ -72,14 +101,22 @@ public record Backups(BackupLocation target) {
         return ids().reversed().stream().map(this::open);
     }
 
-    /// What is wrong with the manifests of this backup, and of the later ones that began before
+    /// What is wrong with the manifests of this backup, and with the later ones that began before
     /// `time`.
     public List<String> damageSince(Manifest backup, HybridTime time) {
         return ids().stream()
                 .filter(id -> id.compareTo(backup.id()) >= 0 && id.compareTo(newId(time, -1)) <= 0)
                 .map(this::open)
                 .filter(folder -> !folder.lacksKey())
-                .flatMap(folder -> folder.damage().stream())
+                .flatMap(folder ->
+                        Stream.concat(
+                                folder.damage().stream(),
+                                folder.manifest().stream()
+                                        .filter(later ->
+                                                later.isScheduled()
+                                                        && !later.id().equals(backup.id()))
+                                        .flatMap(later -> missingFiles(later).stream())
+                                        .map(name -> name + " is damaged: it is missing")))
                 .toList();
     }
 
@@ -94,13 +131,28 @@ public record Backups(BackupLocation target) {
                                     "%s has no complete backup; name the target that `backup"
                                             + " create` got, or create a full backup there",
                                     target));
-        if (ids().contains(id)) return open(id);
+        if (ids().contains(id) || new Backups(target, Series.UNDO).ids().contains(id))
+            return open(id);
         throw new BackupException(
                 "%s has no backup %s; `capstan backup list` shows the ids", target, id);
     }
 
     private List<String> ids() {
-        return target.folders().stream().filter(Backups::isId).sorted().toList();
+        return idsAmong(target.folders());
+    }
+
+    /// Oldest first.
+    public List<String> idsAmong(List<String> folders) {
+        return folders.stream().filter(series::has).sorted().toList();
+    }
+
+    /// Those of a backup that shares none with others.
+    public List<String> missingFiles(Manifest backup) {
+        Set<String> present = new TreeSet<>(target.files(backup.id()));
+        return backup.files().stream()
+                .map(DataFile::name)
+                .filter(name -> !present.contains(name))
+                .toList();
     }
 
     public Folder open(String id) {

@@ -6,7 +6,6 @@ import io.capstan.core.wire.WireReader;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
 /// A segment is never changed, and names the one before it. So a missing file is noticed, and a
 /// runner that has been replaced only adds a short branch, which is true as well.
 public record ChangeLog(BackupLocation target) {
-    /// Names the newest segment, whose loss no other would show.
+    /// Earlier releases wrote the name of each new segment here.
     private static final String HEAD = "schedule/head";
 
     private static final Pattern FOLDER = Pattern.compile("log-\\d{8}-\\d\\d");
@@ -49,7 +48,6 @@ public record ChangeLog(BackupLocation target) {
 
     public void append(Segment segment) {
         CheckedFile.write(target, segment.name(), segment::write);
-        CheckedFile.write(target, HEAD, out -> out.text(segment.name()));
     }
 
     public Segment read(String name) {
@@ -59,10 +57,8 @@ public record ChangeLog(BackupLocation target) {
                 .orElseThrow(() -> new DamagedFileException(name, "it is missing"));
     }
 
-    /// The name of the newest segment that was written, even if it is missing.
     public Optional<String> newest() {
-        Optional<String> listed = newestFirst().findFirst();
-        return Stream.concat(listed.stream(), head().stream()).max(Comparator.naturalOrder());
+        return newestFirst().findFirst();
     }
 
     /// The name of the last segment that ends before this time.
@@ -75,8 +71,15 @@ public record ChangeLog(BackupLocation target) {
         return folders().reversed().stream().flatMap(folder -> names(folder).reversed().stream());
     }
 
-    private Optional<String> head() {
-        return CheckedFile.read(target, HEAD, WireReader::text);
+    /// A segment that is known to follow the newest one, and is missing.
+    public Optional<String> lostEnd() {
+        try {
+            return CheckedFile.read(target, HEAD, WireReader::text)
+                    .filter(name -> name.compareTo(newest().orElse("")) > 0);
+        } catch (DamagedFileException | MissingKeyException _) {
+            // No restore needs the file, and it may be much older than the segments.
+            return Optional.empty();
+        }
     }
 
     /// The names of the segments that end at or after this time, oldest first.
@@ -91,14 +94,14 @@ public record ChangeLog(BackupLocation target) {
 
     /// Deletes the hours that have ended by this time.
     public void deleteBefore(HybridTime time) {
-        List<String> all = folders();
         List<String> old =
-                all.stream().filter(folder -> folder.compareTo(folder(time)) < 0).toList();
-        if (!old.isEmpty() && old.equals(all)) target.delete(HEAD);
+                folders().stream().filter(folder -> folder.compareTo(folder(time)) < 0).toList();
+        if (!old.isEmpty() && target.exists(HEAD)) target.delete(HEAD);
         for (String folder : old) target.files(folder).stream().sorted().forEach(target::delete);
     }
 
-    private List<String> folders() {
+    /// Oldest first.
+    public List<String> folders() {
         return target.folders().stream().filter(FOLDER.asMatchPredicate()).sorted().toList();
     }
 

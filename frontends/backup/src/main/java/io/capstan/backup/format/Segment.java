@@ -19,7 +19,7 @@ import java.util.Optional;
 ///
 /// @param previous the name of its file; empty in the first segment of a chain
 /// @param chainStart a backup from this time on can be continued by the chain
-/// @param complete the last moment at which the chain has all tables with transactions
+/// @param complete the last moment that is restorable; `chainStart` while there is none
 /// @param nextTableId the cluster's counter at its end
 /// @param lacksTable whether a table was both created and dropped within it, so that the log never
 ///   saw it
@@ -53,6 +53,20 @@ public record Segment(
                                             in.bytes().compact(), new HybridTime(in.varint())))
                             : Optional.empty());
         }
+    }
+
+    public Segment with(HybridTime newComplete, Bytes changes) {
+        return new Segment(
+                name,
+                previous,
+                from,
+                until,
+                chainStart,
+                newComplete,
+                nextTableId,
+                lacksTable,
+                tables,
+                changes);
     }
 
     public List<Change> changes() {

@@ -9,6 +9,7 @@ import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.UnreadableTableException;
 import io.capstan.backup.format.BackupWriter;
+import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.DamagedFileException;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
@@ -22,8 +23,12 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.sql.layout.StoredCatalog;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,6 +64,7 @@ public final class BackupJob {
     private final Map<String, SavedTable> saved = new TreeMap<>();
     private final Map<String, Gap> leftOut = new TreeMap<>();
     private int pass;
+    private boolean isForUndo;
     private @Nullable SharedBackup shared;
 
     public BackupJob(CapstanClient client, BackupLocation target, Progress progress) {
@@ -82,16 +88,60 @@ public final class BackupJob {
         return backup;
     }
 
+    /// Saves what a restore is about to overwrite.
+    Manifest runForUndo(TableSelection selection) {
+        isForUndo = true;
+        return run(selection, Optional.empty(), Optional.empty());
+    }
+
+    /// Takes a supplement: these tables without transactions, and the schemas that say what their
+    /// rows are. Empty if the tables have changed meanwhile.
+    public Optional<Manifest> supplement(Set<TableId> wanted) {
+        List<String> groups =
+                client.tables().stream()
+                        .filter(table -> wanted.contains(table.id()))
+                        .map(TableSelection::nameFor)
+                        .distinct()
+                        .toList();
+        if (groups.isEmpty()) return Optional.empty();
+        var snapshot = new Snapshot(client, new TableSelection(groups), Optional.empty());
+        try (BackupWriter writer = writer(Backups.Series.SUPPLEMENT, snapshot)) {
+            Map<String, TableId> ids = new TreeMap<>();
+            for (TableEntry table : snapshot.tables()) {
+                ids.put(table.name(), table.id());
+                boolean isCatalog = SavedSqlCatalog.isIn(table.name());
+                if (isCatalog
+                        || wanted.contains(table.id())
+                        || table.name().equals(RestoreMark.TABLE))
+                    saved.put(
+                            table.name(),
+                            save(
+                                    snapshot.describe(table),
+                                    snapshot.read(
+                                            table,
+                                            isCatalog ? SavedSqlCatalog.RANGE : KeyRange.ALL),
+                                    writer));
+            }
+            if (snapshot.inconsistency().isPresent()) return Optional.empty();
+            return Optional.of(
+                    writer.commit(
+                            new Manifest(
+                                    writer.id(),
+                                    snapshot.time(),
+                                    List.copyOf(saved.values()),
+                                    snapshot.gaps(),
+                                    Map.of(),
+                                    Optional.of(ids))));
+        }
+    }
+
     /// Saves the tables as of `at`, or else as of now.
     public Manifest run(TableSelection selection, Optional<Manifest> since, Optional<Instant> at) {
         for (SavedTable table : since.map(Manifest::tables).orElse(List.of()))
             if (table.layers().size() < MAX_LAYERS) saved.put(table.name(), table);
         Snapshot snapshot = snapshot(selection, at);
         reportExceptions(snapshot, at.isPresent());
-        try (BackupWriter writer =
-                shared == null
-                        ? new BackupWriter(target, snapshot.time())
-                        : shared.begin(snapshot)) {
+        try (BackupWriter writer = begin(snapshot)) {
             for (pass = 1; ; pass++) {
                 Optional<String> problem;
                 try (HeldVersions _ = snapshot.holdVersions(maxHold)) {
@@ -128,6 +178,18 @@ public final class BackupJob {
                                     : Map.of());
             return writer.commit(shared == null ? backup : shared.complete(backup, snapshot));
         }
+    }
+
+    private BackupWriter begin(Snapshot snapshot) {
+        if (shared != null) return shared.begin(snapshot);
+        return isForUndo
+                ? writer(Backups.Series.UNDO, snapshot)
+                : new BackupWriter(target, snapshot.time());
+    }
+
+    private BackupWriter writer(Backups.Series series, Snapshot snapshot) {
+        return new BackupWriter(
+                target, series.newId(snapshot.time(), client.runtime().randomLong()), 0);
     }
 
     private Snapshot snapshot(TableSelection selection, Optional<Instant> at) {
@@ -273,9 +335,14 @@ public final class BackupJob {
     }
 
     private Optional<String> runningRestore(SavedTable table) {
-        if (!SavedSqlCatalog.isIn(table.name())
-                || SavedSqlCatalog.read(table.read(target), table.name()).stage()
-                        != StoredCatalog.Stage.OVERWRITING) return Optional.empty();
+        if (!SavedSqlCatalog.isIn(table.name())) return Optional.empty();
+        StoredCatalog stored = SavedSqlCatalog.read(table.read(target), table.name());
+        if (stored.stage() != StoredCatalog.Stage.OVERWRITING) return Optional.empty();
+        // No restore of this backup takes it, but the log continues its rows.
+        if (shared != null
+                && stored.isBeingCreated()
+                && Snapshot.clusterVersion(client) >= Feature.BACKUP_SUPPLEMENTS.since())
+            return Optional.empty();
         return Optional.of(
                 table.name()
                         + " was in the middle of a restore; finish that, or name another time");

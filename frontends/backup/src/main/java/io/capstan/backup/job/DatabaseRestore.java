@@ -13,7 +13,9 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.shard.PartitionLayout;
+import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.layout.PartitionedKeys;
@@ -26,10 +28,13 @@ import io.capstan.sql.schema.TablePartitions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -81,19 +86,56 @@ final class DatabaseRestore {
         return warnings;
     }
 
-    /// Leaves the rows of the quorum tables that still exist as they are.
-    void keepQuorumTables() {
+    /// Leaves the rows of tables without transactions as they are. `isNewer` tells of a keyspace
+    /// whether it is to stay by [NontransactionalRows#KEEP_NEWER].
+    Set<String> keep(NontransactionalRows rule, Predicate<String> isNewer) {
         for (TableDefinition table : saved.catalog().tables()) {
             if (table.storage().keyspace().transactional()) continue;
             if (!(present.catalog().entry(table.oid()).orElse(null) instanceof TableDefinition now))
                 continue;
-            if (!now.storage().keyspace().equals(table.storage().keyspace()))
+            String keyspace = table.storage().keyspace().name();
+            boolean fits = now.storage().keyspace().equals(table.storage().keyspace());
+            if (rule == NontransactionalRows.KEEP && !fits)
                 throw new BackupException(
                         "table %s had no history at that time, and was converted since; nothing was changed. Choose a time after the conversion, or restore a backup",
                         table.name());
-            keptTables.add(table.storage().keyspace().name());
+            // After a truncation, all present rows are later than the moment.
+            if (rule == NontransactionalRows.KEEP_NEWER
+                    && !(fits
+                            && hasSameTypes(now, table)
+                            && !hasOtherStorage(keyspace)
+                            && isNewer.test(keyspace))) continue;
+            keptTables.add(keyspace);
             saved = saved.with(saved.catalog().with(withRowsOf(now, table)));
         }
+        return keptTables;
+    }
+
+    /// A table of an unrelated database can have the same oid.
+    private static boolean hasSameTypes(TableDefinition now, TableDefinition old) {
+        return old.columns().stream()
+                .allMatch(column ->
+                        now.columns().stream()
+                                .noneMatch(its ->
+                                        its.number() == column.number()
+                                                && its.type().oid() != column.type().oid()));
+    }
+
+    /// Whether `table restore` can bring back the present state. The keyspace of a table that the
+    /// restore drops stays for that, but a table cannot go back over a conversion.
+    boolean canBeUndoneFromVersions() {
+        return present.catalog().tables().stream()
+                .allMatch(now ->
+                        !(saved.catalog().entry(now.oid()).orElse(null)
+                                        instanceof TableDefinition old)
+                                || keptTables.contains(now.storage().keyspace().name())
+                                || (now.storage().keyspace().transactional()
+                                        && old.storage().keyspace().transactional()));
+    }
+
+    /// Whether a SQL table has its present rows in this key-value table.
+    boolean uses(String table) {
+        return present.keyspaces().contains(table);
     }
 
     /// The rows may have values of later columns, whose numbers must not be given out again.
@@ -170,6 +212,8 @@ final class DatabaseRestore {
                     "a non-transactional table of %s was just truncated or dropped; nothing was changed, so"
                             + " run the command again",
                     name);
+        // The rows that stay may have any value that a sequence has given out.
+        if (!keptTables.isEmpty()) saved = saved.withFurtherSequencesOf(present);
     }
 
     void reopen() {
@@ -206,8 +250,16 @@ final class DatabaseRestore {
 
     /// Counts the rows that the catalog before or after shows, whether or not they are stored.
     BiConsumer<SavedRow, SavedRow> counter(TablePolicy policy, RestoreChanges into) {
-        Set<Integer> before = rowStorage(present);
-        Set<Integer> after = rowStorage(saved);
+        Map<Integer, String> before = rowStorage(present);
+        Map<Integer, String> after = rowStorage(saved);
+        Predicate<SavedRow> exists =
+                row ->
+                        !row.isDeleted()
+                                && (!TablePlan.hasCells(policy)
+                                        || RowCells.marker(
+                                                        Cells.decode(
+                                                                row.values().getFirst().bytes()))
+                                                != null);
         return (current, wanted) -> {
             Bytes key =
                     policy.keepsPrefixes()
@@ -216,16 +268,24 @@ final class DatabaseRestore {
                                     policy.partitioning().key(wanted.routingKey()));
             int storageId = key.length() < Integer.BYTES ? 0 : key.intAt(0);
             into.count(
-                    !current.isDeleted() && before.contains(storageId),
-                    !wanted.isDeleted() && after.contains(storageId),
+                    before.getOrDefault(storageId, ""),
+                    before.containsKey(storageId) && exists.test(current),
+                    after.containsKey(storageId) && exists.test(wanted),
                     current.equals(wanted));
         };
     }
 
-    private static Set<Integer> rowStorage(StoredCatalog stored) {
-        Set<Integer> ids = new TreeSet<>(List.of(LargeObject.STORAGE_ID));
-        stored.catalog().tables().forEach(table -> ids.add(table.storage().id()));
-        return ids;
+    /// The names of the tables by their storage ids.
+    private Map<Integer, String> rowStorage(StoredCatalog stored) {
+        Map<Integer, String> names =
+                new TreeMap<>(Map.of(LargeObject.STORAGE_ID, "the large objects of " + name));
+        stored.catalog()
+                .tables()
+                .forEach(table ->
+                        names.put(
+                                table.storage().id(),
+                                PartialCatalog.name(stored.catalog(), table) + " of " + name));
+        return names;
     }
 
     List<String> droppedTables() {

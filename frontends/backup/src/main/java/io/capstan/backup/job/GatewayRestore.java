@@ -1,6 +1,7 @@
 package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.RedisDatabase;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
@@ -68,10 +69,9 @@ final class GatewayRestore {
                 && row.values().stream().anyMatch(value -> value.bytes().equals(LoadingMark.VALUE));
     }
 
-    /// A moment of a continuous backup can have such a table. It would stay closed.
+    /// Such a table would stay closed.
     static void requireWhole(SavedTable saved, BackupLocation location) {
-        if (hasKeysOfRedis(saved)
-                && saved.read(location).filter(row -> isLoadingMark(saved, row)).next() != null)
+        if (hasKeysOfRedis(saved) && RedisDatabase.isClosedIn(saved.read(location)))
             throw new BackupException(
                     "%s was saved while it was being restored, and has only a part of its keys; nothing was changed. Choose another backup or time",
                     saved.name());
@@ -94,7 +94,15 @@ final class GatewayRestore {
         schema.put(RestoreMark.KEY, RestoreMark.finished(begun));
     }
 
-    private static boolean hasCql(Map<String, SavedTable> restored) {
+    /// Whether CQL's rows are what an interrupted restore has left.
+    static boolean hasBegun(CapstanClient client) {
+        return client.table(CQL_SCHEMA)
+                .get(RestoreMark.KEY)
+                .filter(row -> row.value().equals(RestoreMark.BEGUN))
+                .isPresent();
+    }
+
+    static boolean hasCql(Map<String, SavedTable> restored) {
         SavedTable schema = restored.get(CQL_SCHEMA);
         return schema != null && schema.gateway().isPresent();
     }

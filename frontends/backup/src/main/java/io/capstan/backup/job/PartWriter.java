@@ -11,12 +11,18 @@ import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.time.HybridTime;
 import java.util.Optional;
 
 /// Saves parts of a [BackupPlan] at one node. Two nodes may save the same part: their files differ,
 /// and either receipt is right.
 public record PartWriter(
         CapstanClient client, BackupLocation target, Progress progress, NodeId self) {
+    /// By this node's clock.
+    public HybridTime now() {
+        return HybridTime.ofMillis(client.runtime().wallMillis());
+    }
+
     /// Saves those that are asked of this node, unless the coordinator has done so.
     public void saveOwn(BackupPlan plan) {
         for (BackupPlan.Part part : plan.parts()) {

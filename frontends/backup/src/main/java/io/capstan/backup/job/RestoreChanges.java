@@ -2,18 +2,22 @@ package io.capstan.backup.job;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// What a restore changes, as users see it: rows of tables, without index entries and garbage.
 public final class RestoreChanges {
     final List<String> droppedTables = new ArrayList<>();
     final List<String> returningTables = new ArrayList<>();
+    private final SortedMap<String, Long> lostByTable = new TreeMap<>();
     private long added;
     private long overwritten;
     private long deleted;
 
     RestoreChanges() {}
 
-    void count(boolean existsBefore, boolean existsAfter, boolean isEqual) {
+    void count(String table, boolean existsBefore, boolean existsAfter, boolean isEqual) {
+        if (existsBefore && !(existsAfter && isEqual)) lostByTable.merge(table, 1L, Long::sum);
         if (existsBefore && !existsAfter) deleted++;
         else if (existsAfter && !existsBefore) added++;
         else if (existsBefore && !isEqual) overwritten++;
@@ -43,5 +47,10 @@ public final class RestoreChanges {
     /// The SQL tables that only the backup has.
     public List<String> returningTables() {
         return returningTables;
+    }
+
+    /// The rows that are overwritten or deleted, by the names under which people know their tables.
+    public SortedMap<String, Long> lostByTable() {
+        return lostByTable;
     }
 }

@@ -14,31 +14,39 @@ import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.GatewayTables;
-import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.version.ConflictRule;
+import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.kernel.program.Deadline;
+import io.capstan.kernel.program.LoadingMark;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.store.Keyspace;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Makes tables of a cluster equal to saved ones. It writes only differences and keeps no state, so
@@ -49,10 +57,10 @@ import java.util.stream.Stream;
 /// 2. Without `replace`, an existing table may hold only rows that the backup holds too.
 /// 3. A SQL database refuses all statements from before its first row changes until its catalog is
 ///    published, also if the restore is interrupted.
+/// 4. Before it changes a row, each [Undo] is known; together they bring back all that it replaces.
 public final class RestoreJob {
-    /// The options that decide how rows are ordered and written.
-    private static final List<String> FIXED_OPTIONS =
-            List.of("partitioning", "replication", "conflict");
+
+    private static final String CQL = "cql.*";
 
     /// How far a timestamp can be ahead of another node's clock, at the default `clock.max_error`.
     private static final Duration CLOCK_LEAD = Duration.ofMillis(750);
@@ -65,14 +73,17 @@ public final class RestoreJob {
     // All by their names in the cluster.
     private final Map<String, TableEntry> existing;
     private final Map<String, SavedTable> tables = new TreeMap<>(GatewayRestore.ORDER);
-    private final Map<String, TablePolicy> policies = new TreeMap<>();
+    private final Map<String, TablePlan> plans = new TreeMap<>();
     private final Map<String, DatabaseRestore> databases = new TreeMap<>();
 
     /// The state that each database of Redis had before its rows were checked, if any.
     private final Map<String, Bytes> checkedStates = new TreeMap<>();
 
     private final PlacementRestore placements;
+    private final List<String> warnings = new ArrayList<>();
+    private final List<String> keptTables = new ArrayList<>();
     private final RestoreChanges changes = new RestoreChanges();
+    private final Set<String> created = new TreeSet<>();
     private long writtenRows;
     private boolean isIncomplete;
 
@@ -103,7 +114,9 @@ public final class RestoreJob {
             if (!GatewayRestore.staysAsItIs(table)
                     && KeyspaceNames.draftedAtMicros(table.name()).isEmpty())
                 job.tables.put(options.newName(table.name()), table);
-        job.tables.forEach(job::addDatabase);
+        new TreeMap<>(job.tables).forEach(job::addDatabase);
+        if (options.replace() && options.nontransactional() != NontransactionalRows.REPLACE)
+            job.keepNontransactionalRows();
         job.removeTablesThatStay();
         job.tables.forEach((name, saved) -> job.check(name, saved, nodes));
         if (!options.replace())
@@ -121,6 +134,11 @@ public final class RestoreJob {
     private void addDatabase(String name, SavedTable saved) {
         if (!SavedSqlCatalog.isIn(name)) return;
         StoredCatalog catalog = SavedSqlCatalog.read(saved.read(target), name);
+        if (catalog.isTemporary() || catalog.isBeingCreated()) {
+            warnings.add(saved.name() + " is left out: a restore was still creating or using it");
+            tables.keySet().removeIf(other -> TableSelection.nameFor(other).equals(name));
+            return;
+        }
         databases.put(
                 name,
                 new DatabaseRestore(client, catalog, tables.keySet(), existing.containsKey(name)));
@@ -130,13 +148,74 @@ public final class RestoreJob {
         return Optional.ofNullable(databases.get(TableSelection.nameFor(table)));
     }
 
+    private void keepNontransactionalRows() {
+        for (DatabaseRestore database : databases.values())
+            database.keep(options.nontransactional(), this::stays)
+                    .forEach(name -> keptTables.add(database.shownName(name)));
+        for (String name : List.copyOf(tables.keySet()))
+            if (databaseOf(name).isEmpty() && !isOfCql(name) && stays(name)) {
+                tables.remove(name);
+                keptTables.add(name);
+            }
+        if (cqlStays()) {
+            tables.keySet().removeIf(this::isOfCql);
+            keptTables.add(CQL);
+        }
+    }
+
+    private boolean stays(String name) {
+        TableEntry table = existing.get(name);
+        SavedTable saved = Objects.requireNonNull(tables.get(name));
+        if (table == null
+                || table.policy().has(Trait.TRANSACTIONS)
+                || saved.omitsRows()
+                || options.savedPolicy(saved).has(Trait.TRANSACTIONS)
+                || TablePlan.obstacle(table, saved, options).isPresent()) return false;
+        return options.nontransactional() == NontransactionalRows.KEEP
+                || !difference(name).onlyLacksSome();
+    }
+
+    /// Its tables must fit its schema, so all stay or none.
+    private boolean cqlStays() {
+        if (!GatewayRestore.hasCql(tables)
+                || !existing.containsKey(RestoreMark.TABLE)
+                || GatewayRestore.hasBegun(client)) return false;
+        return existing.keySet().stream()
+                .filter(name -> isOfCql(name) && !GatewayTables.isOwnName(name))
+                .anyMatch(name ->
+                        options.nontransactional() == NontransactionalRows.KEEP
+                                || difference(name).hasOthers());
+    }
+
+    private boolean isOfCql(String name) {
+        return groupOf(name).equals(CQL);
+    }
+
+    /// The name by which users select a present or saved table.
+    private String groupOf(String name) {
+        return TableSelection.nameFor(savedOrEmpty(name).withName(name).groupName());
+    }
+
+    private SavedTable savedOrEmpty(String name) {
+        return Objects.requireNonNullElseGet(
+                tables.get(name), () -> SavedTable.empty(name, policyOf(name)));
+    }
+
+    private RowDifference difference(String name) {
+        var difference = new RowDifference(policyOf(name));
+        compare("comparing", name, savedOrEmpty(name), difference);
+        return difference;
+    }
+
     private void removeTablesThatStay() {
         tables.keySet()
                 .removeIf(name -> !databaseOf(name).map(db -> db.restores(name)).orElse(true));
     }
 
     private List<String> surplusTables() {
-        return GatewayRestore.surplus(existing.values(), tables);
+        return GatewayRestore.surplus(existing.values(), tables).stream()
+                .filter(name -> !keptTables.contains(name))
+                .toList();
     }
 
     private boolean isRedisInMemory(String name) {
@@ -156,7 +235,8 @@ public final class RestoreJob {
                     saved.groupName(), version);
         GatewayRestore.requireWhole(saved, target);
         TableEntry table = existing.get(name);
-        policies.put(name, table == null ? options.newPolicy(saved, nodes) : table.policy());
+        TablePlan plan = TablePlan.of(table, saved, options, nodes);
+        plans.put(name, plan);
         String shown = databaseOf(name).map(db -> db.shownName(name)).orElse(name);
         SavedPlacement placement =
                 databaseOf(name)
@@ -166,8 +246,16 @@ public final class RestoreJob {
             placements.planNew(name, shown, policyOf(name), placement);
             return;
         }
-        requireSameKind(table, saved);
-        if (isCreatedAnew(table)) placements.planNew(name, shown, policyOf(name), placement);
+        if (!plan.policy().equals(table.policy()))
+            warnings.add(
+                    shown
+                            + " cannot take the saved rows, and is created anew with the saved policy");
+        if (saved.omitsRows() && options.replace())
+            warnings.add(
+                    shown
+                            + " is emptied, and no undo brings back the keys of a database in memory");
+        if (plan.step() == TablePlan.Step.RECREATE)
+            placements.planNew(name, shown, plan.policy(), placement);
         else placements.planExisting(table, shown, placement);
         if (options.replace()) return;
         if (GatewayRestore.hasKeysOfRedis(saved))
@@ -175,47 +263,23 @@ public final class RestoreJob {
         requireNoOtherData(name, saved);
     }
 
-    /// No write can take back a cell with a later timestamp.
-    private boolean isCreatedAnew(TableEntry table) {
-        return options.replace()
-                && table.policy()
-                        .quorum()
-                        .filter(its -> its.conflict() == ConflictRule.CELLS)
-                        .isPresent();
-    }
-
-    private static void requireSameKind(TableEntry table, SavedTable saved) {
-        if (Snapshot.omitsRows(table) != saved.omitsRows() && saved.gateway().isPresent())
-            throw new BackupException(
-                    "table %s exists, and its option durability is not the saved one; drop it",
-                    table.name());
-        Map<String, String> actual = PolicyOptions.toOptions(table.policy());
-        for (String option : FIXED_OPTIONS)
-            if (!Objects.equals(actual.get(option), saved.options().get(option)))
-                throw new BackupException(
-                        "table %s exists, and its option %s is not the saved one; drop it, or"
-                                + " restore under another name",
-                        table.name(), option);
+    private TablePlan planOf(String name) {
+        return Objects.requireNonNull(plans.get(name));
     }
 
     private void requireNoOtherData(String name, SavedTable saved) {
         DatabaseRestore database = databases.get(name);
         if (database != null && database.hasOtherDefinitions()) throw hasOtherData(name);
+        var difference = new RowDifference(policyOf(name));
         compare(
                 "checking",
                 name,
                 saved,
                 (current, wanted) -> {
                     if (GatewayRestore.isLoadingMark(saved, current)) return;
-                    if (!current.isDeleted()
-                            && !valueBytes(wanted).containsAll(valueBytes(current)))
-                        throw hasOtherData(name);
+                    difference.accept(current, wanted);
+                    if (difference.hasOthers()) throw hasOtherData(name);
                 });
-    }
-
-    /// Without expiries, which a value may have got anew from the table's ttl.
-    private static List<Bytes> valueBytes(SavedRow row) {
-        return row.values().stream().map(SavedRow.Value::bytes).toList();
     }
 
     private BackupException hasOtherData(String table) {
@@ -230,25 +294,28 @@ public final class RestoreJob {
                 name, name);
     }
 
-    /// For a backup of the past: its quorum tables are only a copy of the present, and writing that
-    /// back would undo the writes since.
-    public void keepQuorumTables() {
-        databases.values().forEach(DatabaseRestore::keepQuorumTables);
-        removeTablesThatStay();
+    /// The tables without transactions that stay as they are, by the names that people know.
+    public List<String> keptTables() {
+        return keptTables;
+    }
+
+    /// Whether it leaves all tables out or as they are.
+    public boolean isEmpty() {
+        return tables.isEmpty();
     }
 
     /// What the backup cannot bring back.
     public List<String> warnings() {
         return Stream.concat(
                         databases.values().stream().flatMap(each -> each.warnings().stream()),
-                        placements.warnings().stream())
+                        Stream.concat(placements.warnings().stream(), warnings.stream()))
                 .toList();
     }
 
     /// What [#run] would change now. It reads all rows, and writes none.
     public RestoreChanges preview() {
         var expected = new RestoreChanges();
-        tables.forEach((name, saved) -> compare("comparing", name, saved, counter(name, expected)));
+        tables.keySet().forEach(name -> count(name, expected));
         countAbandoned(expected);
         return expected;
     }
@@ -265,15 +332,24 @@ public final class RestoreJob {
 
     /// Returns how many rows it wrote or deleted.
     public long run() {
-        return run(_ -> {});
+        return run(Optional.empty(), _ -> {});
     }
 
-    /// Tells `beforeChanges` how to get back what it is about to replace, if that is possible.
-    public long run(Consumer<UndoPoint> beforeChanges) {
+    /// Creates the missing databases, still empty. [#run] does that too.
+    public void createDatabases() {
+        for (String name : databases.keySet())
+            if (!existing.containsKey(name) && created.add(name)) create(name);
+    }
+
+    /// Tells `beforeChanges` how to get back what it is about to replace. What old versions will
+    /// not have is first saved in `undoTarget`, which it opens only then; without one, that is
+    /// lost.
+    public long run(Optional<Supplier<BackupLocation>> undoTarget, Consumer<Undo> beforeChanges) {
         try {
-            for (String name : databases.keySet()) if (!existing.containsKey(name)) create(name);
+            createDatabases();
             databases.forEach(this::close);
-            undoPoint().ifPresent(beforeChanges);
+            if (options.replace()) prepareUndo(undoTarget, beforeChanges);
+            for (String name : tables.keySet()) if (mayBeDropped(name)) count(name, changes);
             countAbandoned(changes);
         } catch (CapstanException | BackupException e) {
             isIncomplete = true;
@@ -335,27 +411,85 @@ public final class RestoreJob {
         return new RedisDatabase(client.table(name));
     }
 
-    private Optional<UndoPoint> undoPoint() {
-        if (!options.replace()) return Optional.empty();
-        return UndoPoint.take(client, tables.keySet().stream().filter(this::canBeUndone).toList());
+    private void prepareUndo(Optional<Supplier<BackupLocation>> undoTarget, Consumer<Undo> out) {
+        Map<String, List<String>> groups =
+                Stream.concat(tables.keySet().stream(), surplusTables().stream())
+                        .filter(name ->
+                                existing.containsKey(name)
+                                        && databaseOf(name).map(db -> db.uses(name)).orElse(true))
+                        .collect(
+                                Collectors.groupingBy(
+                                        this::groupOf, TreeMap::new, Collectors.toList()));
+        // The restore that was interrupted has told how to undo it.
+        groups.values().removeIf(names -> names.stream().anyMatch(this::isHalfRestored));
+        // A copy takes the old versions when it ends.
+        List<String> copied =
+                undoTarget.isEmpty()
+                        ? List.of()
+                        : client.catalog(ReadOptions.DEFAULT).copies().stream()
+                                .filter(TableCopy::isRunning)
+                                .map(copy -> TableSelection.nameFor(copy.source()))
+                                .toList();
+        List<String> fromVersions = new ArrayList<>();
+        List<String> fromBackup = new ArrayList<>();
+        groups.forEach((group, names) ->
+                (!copied.contains(group) && names.stream().allMatch(this::keepsVersions)
+                                ? fromVersions
+                                : fromBackup)
+                        .add(group));
+        if (!fromBackup.isEmpty())
+            undoTarget.ifPresent(its -> out.accept(saveForUndo(fromBackup, its)));
+        UndoPoint.take(client, fromVersions).map(Undo.FromVersions::new).ifPresent(out);
     }
 
-    private boolean canBeUndone(String name) {
-        TableEntry table = existing.get(name);
-        return table != null
-                && table.policy().has(Trait.TRANSACTIONS)
-                && table.gateway().isEmpty()
-                && TableSelection.nameFor(name).equals(name)
-                && databaseOf(name).map(DatabaseRestore::isConsistent).orElse(true);
+    private Undo saveForUndo(List<String> groups, Supplier<BackupLocation> undoTarget) {
+        try {
+            return new Undo.FromBackup(
+                    new BackupJob(client, undoTarget.get(), progress)
+                            .runForUndo(new TableSelection(groups)));
+        } catch (BackupException e) {
+            throw new BackupException(
+                    "nothing was changed, because the present rows of %s could not be saved for an undo: %s. Name another place with --undo-to, or give them up with --no-undo",
+                    String.join(", ", groups), e.getMessage());
+        }
+    }
+
+    private boolean isHalfRestored(String name) {
+        if (GatewayRestore.hasKeysOfRedis(savedOrEmpty(name)))
+            return redis(name).state().filter(LoadingMark.VALUE::equals).isPresent();
+        if (name.equals(RestoreMark.TABLE) && isOfCql(name)) return GatewayRestore.hasBegun(client);
+        return !databaseOf(name).map(DatabaseRestore::isConsistent).orElse(true);
+    }
+
+    /// `table restore` takes no gateway.
+    private boolean keepsVersions(String name) {
+        return savedOrEmpty(name).gateway().isEmpty()
+                && planOf(name).keepsVersions()
+                && databaseOf(name).map(DatabaseRestore::canBeUndoneFromVersions).orElse(true);
+    }
+
+    /// The changes of such a table are counted beforehand, and those of others while they are
+    /// written.
+    private boolean mayBeDropped(String name) {
+        return switch (planOf(name).step()) {
+            case CREATE -> false;
+            case OVERWRITE -> databaseOf(name).isPresent() && !planOf(name).keepsVersions();
+            case RECREATE -> true;
+        };
     }
 
     private void createTables() {
         Map<String, TableEntry> now = existingTables();
         for (String name : tables.keySet()) {
             TableEntry table = now.get(name);
-            if (table != null && isCreatedAnew(table)) client.dropTable(name);
+            boolean isRecreated =
+                    planOf(name).step() == TablePlan.Step.RECREATE
+                            || (table != null
+                                    && options.replace()
+                                    && TablePlan.hasCells(table.policy()));
+            if (table != null && isRecreated) client.dropTable(name);
             if (table == null
-                    || isCreatedAnew(table)
+                    || isRecreated
                     || databaseOf(name).map(db -> db.dropIfClaimable(table)).orElse(false))
                 create(name);
         }
@@ -363,14 +497,14 @@ public final class RestoreJob {
         // A gateway's client may have created a table since the checks.
         tables.forEach((name, saved) -> {
             if (saved.gateway().isPresent())
-                requireSameKind(Objects.requireNonNull(existing.get(name)), saved);
+                TablePlan.requireFit(Objects.requireNonNull(existing.get(name)), saved, options);
         });
     }
 
     private void create(String name) {
         placements.create(
                 name,
-                Objects.requireNonNull(policies.get(name)),
+                planOf(name).policy(),
                 options.declared(Objects.requireNonNull(tables.get(name))));
     }
 
@@ -393,7 +527,7 @@ public final class RestoreJob {
                         name,
                         saved,
                         isLast.negate(),
-                        counter(name, changes)
+                        counter(name, policy, mayBeDropped(name) ? new RestoreChanges() : changes)
                                 .andThen((_, row) -> partitions.add(row.routingKey())));
         partitions.beginEpochs();
         if (lacksLast) writeRows(name, saved, isLast, (_, _) -> {});
@@ -429,31 +563,45 @@ public final class RestoreJob {
     private void countAbandoned(RestoreChanges into) {
         if (options.replace())
             for (String name : surplusTables())
-                if (!isRedisInMemory(name)) into.droppedTables.add(name);
+                if (!isRedisInMemory(name)) {
+                    into.droppedTables.add(name);
+                    count(name, into);
+                }
         for (DatabaseRestore database : databases.values()) {
             into.droppedTables.addAll(database.droppedTables());
             into.returningTables.addAll(database.returningTables());
-            for (String name : database.abandonedTables()) {
-                if (!existing.containsKey(name)) continue;
-                compare(
-                        "comparing",
-                        name,
-                        SavedTable.empty(name, policyOf(name)),
-                        counter(name, into));
-            }
+            for (String name : database.abandonedTables())
+                if (existing.containsKey(name)) count(name, into);
         }
     }
 
-    private BiConsumer<SavedRow, SavedRow> counter(String table, RestoreChanges into) {
+    private void count(String name, RestoreChanges into) {
+        TablePolicy before = policyOf(name);
+        TablePolicy after = plans.containsKey(name) ? planOf(name).policy() : before;
+        SavedTable saved = savedOrEmpty(name);
+        // The rows of a table that does not fit cannot be compared: all go, and all saved ones
+        // come.
+        compare(
+                "comparing",
+                name,
+                after.equals(before) ? saved : SavedTable.empty(name, before),
+                counter(name, before, into));
+        if (!after.equals(before))
+            RowCursor.empty().compareWith(saved.read(target), counter(name, after, into));
+    }
+
+    private BiConsumer<SavedRow, SavedRow> counter(
+            String table, TablePolicy policy, RestoreChanges into) {
         DatabaseRestore database = databaseOf(table).orElse(null);
-        if (database != null) return database.counter(policyOf(table), into);
+        if (database != null) return database.counter(policy, into);
         return (current, wanted) ->
-                into.count(!current.isDeleted(), !wanted.isDeleted(), current.equals(wanted));
+                into.count(
+                        table, !current.isDeleted(), !wanted.isDeleted(), current.equals(wanted));
     }
 
     private TablePolicy policyOf(String name) {
         TableEntry table = existing.get(name);
-        return table != null ? table.policy() : Objects.requireNonNull(policies.get(name));
+        return table != null ? table.policy() : planOf(name).policy();
     }
 
     /// Leaves out the SQL engine's own rows. Removes the leases of sagas, so that none runs on.

@@ -28,13 +28,32 @@ import java.util.TreeSet;
 /// @param replace whether it may overwrite and delete rows
 /// @param skipPlacement whether it creates tables without their placements and directory entries
 /// @param protocols those that the tables may have
+/// @param nontransactional applies with `replace`
 public record RestoreOptions(
         Map<String, String> newNames,
         Optional<Integer> replicas,
         Optional<Integer> shards,
         boolean replace,
         boolean skipPlacement,
-        ProtocolRegistry protocols) {
+        ProtocolRegistry protocols,
+        NontransactionalRows nontransactional) {
+    public RestoreOptions(
+            Map<String, String> newNames,
+            Optional<Integer> replicas,
+            Optional<Integer> shards,
+            boolean replace,
+            boolean skipPlacement,
+            ProtocolRegistry protocols) {
+        this(
+                newNames,
+                replicas,
+                shards,
+                replace,
+                skipPlacement,
+                protocols,
+                NontransactionalRows.REPLACE);
+    }
+
     public RestoreOptions(
             Map<String, String> newNames,
             Optional<Integer> replicas,
@@ -110,15 +129,7 @@ public record RestoreOptions(
             shards.ifPresent(count -> options.put("shards", count.toString()));
         if (GatewayTables.whyOneShard(table.name(), table.keepsPrefixes()).isPresent())
             options.put("shards", "1");
-        TablePolicy policy =
-                switch (protocols.parse(options)) {
-                    case PolicyCheck.Accepted accepted -> accepted.policy();
-                    case PolicyCheck.Refused refused ->
-                            throw new BackupException(
-                                    "cannot create table %s: %s; change the options, or create the"
-                                            + " table first",
-                                    table.name(), refused.reason());
-                };
+        TablePolicy policy = parse(table, options);
         if (policy.replicas() > nodes) {
             OptionalInt most = protocols.mostReplicas(policy, nodes);
             throw new BackupException(
@@ -130,5 +141,19 @@ public record RestoreOptions(
                             : "use --replicas " + most.getAsInt());
         }
         return policy;
+    }
+
+    TablePolicy savedPolicy(SavedTable table) {
+        return parse(table, table.options());
+    }
+
+    private TablePolicy parse(SavedTable table, Map<String, String> options) {
+        return switch (protocols.parse(options)) {
+            case PolicyCheck.Accepted accepted -> accepted.policy();
+            case PolicyCheck.Refused refused ->
+                    throw new BackupException(
+                            "cannot create table %s: %s; change the options, or create the table first",
+                            table.name(), refused.reason());
+        };
     }
 }

@@ -188,6 +188,10 @@ public final class SharedBackup {
         backup.files().forEach(file -> unused.remove(file.name()));
         Backups.manifestNames(backup.id()).forEach(unused::remove);
         unused.remove(BackupPlan.fileName(backup.id()));
-        unused.forEach(writer.target()::delete);
+        try {
+            unused.forEach(writer.target()::delete);
+        } catch (BackupException _) {
+            // The backup is complete. Retention reports a target that refuses deletions.
+        }
     }
 }

@@ -30,14 +30,21 @@ final class CompleteTime {
         holes.addFirst(new Hole(HybridTime.min(first.after, second.after), second.before));
     }
 
-    /// Every table has `reached` this time, apart from its holes.
-    HybridTime advance(HybridTime reached) {
+    HybridTime time() {
+        return complete;
+    }
+
+    /// The last moment outside the holes, if every table has `reached` this time.
+    HybridTime lastUpTo(HybridTime reached) {
         HybridTime time = Moment.lastUpTo(reached);
         for (Hole hole : holes.reversed())
             if (time.isAfter(hole.after) && hole.before.isAfter(time))
                 time = Moment.lastUpTo(hole.after);
+        return time;
+    }
+
+    void advanceTo(HybridTime time) {
         complete = HybridTime.max(complete, time);
         holes.removeIf(hole -> !hole.before.isAfter(complete));
-        return complete;
     }
 }

@@ -42,6 +42,9 @@ public final class LogRecorder {
     /// A segment ends early with the answers that reach this size.
     private static final int SEGMENT_BYTES = 4 << 20;
 
+    /// A complete time that is further behind is a problem, whose reason is shown.
+    private static final long USUAL_LAG_MILLIS = 10_000;
+
     private record End(Map<TableId, TableEntry> tables, long nextTableId, boolean lacksTable) {}
 
     private final CapstanClient client;
@@ -52,6 +55,7 @@ public final class LogRecorder {
     private final Map<TableId, TableFollower> followers = new TreeMap<>();
     private final WireWriter changes = new WireWriter();
     private final CompleteTime complete;
+    private final MomentCheck check;
     private final UsersAndSettings system = new UsersAndSettings();
     private Segment last;
 
@@ -67,6 +71,7 @@ public final class LogRecorder {
         this.run = run;
         clusterVersion = Snapshot.clusterVersion(client);
         polls = new Polls(client);
+        check = new MomentCheck(client, log);
         last = after.orElseGet(() -> origin(client));
         newest = last.until();
         complete = new CompleteTime(last.complete());
@@ -127,9 +132,16 @@ public final class LogRecorder {
                 .reduce(last.until(), HybridTime::min);
     }
 
-    /// Why some table made no progress in the last segment.
+    /// Why some table, or the complete time, made no progress in the last segment.
     public Optional<String> obstacle() {
-        return obstacle;
+        return obstacle.or(() ->
+                check.refusal()
+                        .filter(_ -> newest.isAfter(complete.time().plusMillis(USUAL_LAG_MILLIS)))
+                        .map(why -> "no later moment can be restored yet: " + why));
+    }
+
+    public UnsavedTables unsaved() {
+        return check.unsaved();
     }
 
     /// Records and writes one segment. After an exception the recorder must not be used again.
@@ -146,6 +158,7 @@ public final class LogRecorder {
 
     private void add(Segment.Change change) {
         change.write(changes);
+        check.note(change);
         newest = HybridTime.max(newest, change.time());
     }
 
@@ -197,11 +210,13 @@ public final class LogRecorder {
                         last.until(),
                         newest,
                         last.chainStart(),
-                        complete.advance(reached),
+                        complete.time(),
                         end.nextTableId,
                         lacksTable,
                         tables,
-                        changes.bytes());
+                        Bytes.EMPTY);
+        check.advance(complete, reached, segment, present);
+        segment = segment.with(complete.time(), changes.bytes());
         changes.clear();
         return segment;
     }

@@ -1,13 +1,19 @@
 package io.capstan.backup.log;
 
 import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.RedisDatabase;
+import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.format.ChangeLog;
+import io.capstan.backup.format.DamagedFileException;
 import io.capstan.backup.format.LoggedTable;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.format.Segment;
+import io.capstan.backup.row.RowCursor;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
+import io.capstan.sql.layout.StoredCatalog;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +24,13 @@ import java.util.TreeMap;
 ///
 /// It goes forward to a segment by which the tables have reached that time, and then back along the
 /// chain, so it meets every file that it needs or fails.
-final class LogReplay {
+final class LogReplay implements MomentRows {
     /// The changes of a table from `first` on go on top of `base`. Segments that end by `floor`
     /// have none of them.
     private record Source(SavedTable base, HybridTime first, HybridTime floor) {}
 
     private final ChangeLog log;
+    private final BackupLocation files;
     private final Manifest backup;
     private final HybridTime time;
     private final SortedChanges sorted;
@@ -32,8 +39,10 @@ final class LogReplay {
     private final Map<TableId, Source> sources = new TreeMap<>();
     private final Map<TableId, String> problems = new TreeMap<>();
 
-    LogReplay(ChangeLog log, Manifest backup, HybridTime time, SortedChanges sorted) {
-        this.log = log;
+    /// `files` are those of the target and of `sorted`.
+    LogReplay(BackupLocation files, Manifest backup, HybridTime time, SortedChanges sorted) {
+        this.files = files;
+        log = new ChangeLog(files);
         this.backup = backup;
         this.time = time;
         this.sorted = sorted;
@@ -111,10 +120,35 @@ final class LogReplay {
                         : "its log ends at " + Moment.text(Moment.lastUpTo(history.reached())));
     }
 
-    /// Empty if there is a [#problem].
-    Optional<SavedTable> table(TableId id) {
+    @Override
+    public Optional<SavedTable> table(TableId id) {
         return Optional.ofNullable(sources.get(id))
-                .map(source -> source.base.withChanges(sorted.layer(id), 0));
+                .map(source -> counted(source.base.withChanges(sorted.layer(id), 0)));
+    }
+
+    private SavedTable counted(SavedTable table) {
+        long rows = 0;
+        try {
+            for (RowCursor cursor = table.read(files); cursor.next() != null; ) rows++;
+        } catch (DamagedFileException _) {
+            // As in any backup, the verification names all such files, and the user may skip them.
+            rows++;
+        }
+        return table.withChanges(List.of(), rows);
+    }
+
+    @Override
+    public StoredCatalog catalog(TableId id, SavedTable table) {
+        return SavedSqlCatalog.read(table.read(files), table.name());
+    }
+
+    @Override
+    public boolean isClosed(TableId id, SavedTable table) {
+        try {
+            return RedisDatabase.isClosedIn(table.read(files));
+        } catch (DamagedFileException _) {
+            return false;
+        }
     }
 
     Optional<SavedTable> users() {
@@ -125,7 +159,8 @@ final class LogReplay {
         return system.settings(backup);
     }
 
-    String problem(TableId id) {
+    @Override
+    public String problem(TableId id) {
         return problems.getOrDefault(id, "the log does not have it");
     }
 }

@@ -12,13 +12,11 @@ import io.capstan.backup.format.Segment;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.backup.store.ForwardingLocation;
 import io.capstan.core.time.HybridTime;
-import io.capstan.sql.layout.KeyspaceNames;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,16 +25,35 @@ import java.util.stream.Stream;
 ///
 /// @param manifest its gaps name what the log cannot give
 /// @param files those of the target, and the sorted changes
-/// @param damage what is wrong with the manifests that it has done without
-public record Moment(Manifest manifest, BackupLocation files, List<String> damage) {
+/// @param damage what is wrong with the files that it has done without
+/// @param isFromLog false if it is a backup alone
+public record Moment(
+        Manifest manifest, BackupLocation files, List<String> damage, boolean isFromLog) {
     /// Selects no table; every moment has the users and settings.
     public static final TableSelection USERS = new TableSelection(List.of(SavedUsers.TABLE.name()));
 
     private static final String SCRATCH_FOLDER = "sorted";
 
+    public static Moment ofBackup(BackupLocation target, Backups.Folder folder) {
+        return new Moment(folder.requireManifest(), target, folder.damage(), false);
+    }
+
+    /// Why a restore without options refuses it. A partial backup only warns, because it said so
+    /// when it was taken.
+    public List<String> missing() {
+        return manifest.gaps().stream()
+                .filter(gap -> isFromLog && gap.isLeftOut())
+                .map(Gap::text)
+                .toList();
+    }
+
     /// People name milliseconds. Each stands for its end.
     public static HybridTime of(Instant time) {
         return HybridTime.ofMillis(Math.max(1, time.toEpochMilli()) + 1).previous();
+    }
+
+    static HybridTime firstFrom(HybridTime time) {
+        return of(Instant.ofEpochMilli(time.millis()));
     }
 
     static HybridTime lastUpTo(HybridTime time) {
@@ -86,8 +103,7 @@ public record Moment(Manifest manifest, BackupLocation files, List<String> damag
             HybridTime time,
             TableSelection selection,
             Optional<Manifest> base) {
-        Predicate<String> isWanted =
-                name -> selection.names().isEmpty() || selection.names().contains(name);
+        Predicate<String> isWanted = selection::includes;
         Manifest backup = base.orElseGet(() -> lastBackup(target, time, isWanted));
         Moment moment = replay(target, scratch, time, selection, backup);
         if (base.isPresent() || moment.manifest.hasAllTables()) return moment;
@@ -115,7 +131,8 @@ public record Moment(Manifest manifest, BackupLocation files, List<String> damag
                         gaps,
                         manifest.settings()),
                 files,
-                damage);
+                damage,
+                true);
     }
 
     private boolean lacksAllOf(String name) {
@@ -137,9 +154,11 @@ public record Moment(Manifest manifest, BackupLocation files, List<String> damag
         List<String> damage = new Backups(target).damageSince(backup, time);
         var log = new ChangeLog(target);
         Iterator<String> names = log.from(time);
-        if (!names.hasNext() && backup.time().millis() == time.millis())
-            return new Moment(backup, target, damage);
+        boolean isOfBackup = backup.time().millis() == time.millis();
+        var alone = new Moment(backup, target, damage, false);
+        if (isOfBackup && !names.hasNext()) return alone;
         Segment segment = segmentOf(time, log, names, backup);
+        if (isOfBackup && segment.chainStart().isAfter(backup.time())) return alone;
         BackupLocation files =
                 new ForwardingLocation(target) {
                     @Override
@@ -152,42 +171,47 @@ public record Moment(Manifest manifest, BackupLocation files, List<String> damag
                 selection.equals(USERS)
                         ? List.of()
                         : selection.select(
-                                withoutDrafts(segment, time),
+                                MomentTables.withoutDrafts(segment, time),
                                 table -> table.asOf(time).groupName(),
                                 "the log at " + text(time));
         var replay =
                 new LogReplay(
-                        log,
+                        files,
                         backup,
                         time,
                         new SortedChanges(
                                 scratch, SCRATCH_FOLDER, SortedChanges.MAX_BUFFERED_BYTES));
         replay.run(tables, segment, names);
-        return new Moment(
-                new MomentTables(backup, time, files, replay).manifest(tables, segment, selection),
-                files,
-                damage);
+        var found = new MomentTables(new MomentBases(target).refresh(), backup, time, replay);
+        found.decide(tables, segment, selection);
+        var manifest =
+                new Manifest(
+                        text(time),
+                        time,
+                        Stream.concat(found.tables().stream(), replay.users().stream()).toList(),
+                        found.gaps(),
+                        replay.settings());
+        return isOfBackup && backup.hasAllTables() && !manifest.hasAllTables()
+                ? alone
+                : new Moment(manifest, files, damage, true);
     }
 
-    /// The draft of a database is never restored, so no moment lacks one that was dropped.
-    private static List<LoggedTable> withoutDrafts(Segment segment, HybridTime time) {
-        return segment.tables().stream()
-                .filter(table -> KeyspaceNames.draftedAtMicros(table.asOf(time).name()).isEmpty())
-                .toList();
+    /// One that lacks files or tables is taken only if there is no other.
+    static Optional<Manifest> findBackup(
+            BackupLocation target, HybridTime time, Predicate<String> isWanted) {
+        return new MomentBases(target)
+                .refresh()
+                .backup(time, isWanted)
+                .or(() ->
+                        manifests(target)
+                                .filter(backup ->
+                                        backup.isScheduled() && !backup.time().isAfter(time))
+                                .findFirst());
     }
 
     private static Manifest lastBackup(
             BackupLocation target, HybridTime time, Predicate<String> isWanted) {
-        Supplier<Stream<Manifest>> earlier =
-                () ->
-                        manifests(target)
-                                .filter(backup ->
-                                        backup.isScheduled() && !backup.time().isAfter(time));
-        Predicate<Gap> matters = gap -> gap.isLeftOut() && isWanted.test(gap.table());
-        return earlier.get()
-                .filter(backup -> backup.gaps().stream().noneMatch(matters))
-                .findFirst()
-                .or(() -> earlier.get().findFirst())
+        return findBackup(target, time, isWanted)
                 .orElseThrow(() ->
                         new BackupException(
                                 "%s has no scheduled backup from before %s%s; `capstan backup list` shows what it has",
@@ -200,7 +224,7 @@ public record Moment(Manifest manifest, BackupLocation files, List<String> damag
                                         .collect(Collectors.joining())));
     }
 
-    private static Segment segmentOf(
+    static Segment segmentOf(
             HybridTime time, ChangeLog log, Iterator<String> names, Manifest backup) {
         if (!names.hasNext())
             throw new BackupException(

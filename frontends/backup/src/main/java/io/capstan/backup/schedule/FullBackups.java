@@ -7,11 +7,13 @@ import io.capstan.backup.format.Segment;
 import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.PartWriter;
 import io.capstan.backup.job.SharedBackup;
+import io.capstan.backup.log.UnsavedTables;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.catalog.BackupState;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.time.HybridTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,22 +21,27 @@ import java.util.Optional;
 /// Takes the backups of one run of a schedule, and deletes old ones. One thread calls [#step], and
 /// another reads the results. What is due follows from the target's files alone.
 final class FullBackups {
-    /// A backup that lacks tables, which the log cannot supply, is repeated after this time.
+    /// A backup that leaves tables out is repeated after this time.
     private static final long REPEAT_MILLIS = 3_600_000;
 
     private static final long SURVEY_MILLIS = 600_000;
-    private static final long MIN_RETRY_MILLIS = 2_000;
-    private static final long MAX_RETRY_MILLIS = 900_000;
+    private static final long MEASURE_MILLIS = 15_000;
+
+    /// Between the backups that take the place of supplements.
+    private static final long MIN_INTERVAL_MILLIS = 30_000;
 
     private final BackupSchedule schedule;
     private final PartWriter writer;
     private final Retention retention;
+    private final LogSize logSize;
+    private final RetryDelay delay = new RetryDelay(Duration.ofMinutes(15));
     private final HybridTime started;
     private String failed = "";
     private Optional<Manifest> newest = Optional.empty();
     private HybridTime nextSurvey = HybridTime.ZERO;
-    private HybridTime nextAttempt = HybridTime.ZERO;
-    private long retryMillis = MIN_RETRY_MILLIS;
+    private HybridTime nextMeasurement = HybridTime.ZERO;
+    private long backupBytes;
+    private HybridTime lastEnded = HybridTime.ZERO;
     private volatile BackupState state;
     private volatile String problem = "";
 
@@ -44,6 +51,7 @@ final class FullBackups {
         state = BackupState.of(job).withRunning("");
         started = now();
         retention = new Retention(writer.target());
+        logSize = new LogSize(writer.target());
     }
 
     BackupState state() {
@@ -56,45 +64,45 @@ final class FullBackups {
     }
 
     /// `log` is the last segment of a continuous backup.
-    void step(Optional<Segment> log) {
+    void step(Optional<Segment> log, UnsavedTables unsaved) {
         HybridTime now = now();
-        if (nextAttempt.isAfter(now)) return;
+        if (delay.lastsAt(now)) return;
         try {
             if (now.isAfter(nextSurvey)) survey();
-            if (isDue(now, log)) backUp();
-            retryMillis = MIN_RETRY_MILLIS;
+            if (isDue(now, log, unsaved)) backUp();
+            if (schedule.isContinuous() && now.isAfter(nextMeasurement))
+                show(state.first(), state.last());
+            delay.succeeded();
         } catch (BackupException | CapstanException e) {
             failed = state.running();
             state = state.withRunning("");
             problem = "the last backup has failed: " + e.getMessage();
             nextSurvey = HybridTime.ZERO;
-            nextAttempt = now().plusMillis(retryMillis);
-            retryMillis = Math.min(2 * retryMillis, MAX_RETRY_MILLIS);
+            delay.failed(now());
         }
     }
 
     private HybridTime now() {
-        return HybridTime.ofMillis(writer.client().runtime().wallMillis());
+        return writer.now();
     }
 
-    private boolean isDue(HybridTime now, Optional<Segment> log) {
+    private boolean isDue(HybridTime now, Optional<Segment> log, UnsavedTables unsaved) {
         if (newest.isEmpty() || state.requests() < schedule.requests()) return true;
         Manifest last = newest.get();
         if (now.isAfter(schedule.dueAfter(last.time()))
                 || log.filter(its -> its.chainStart().isAfter(last.time())).isPresent())
             return true;
-        return now.isAfter(last.time().plusMillis(REPEAT_MILLIS))
-                && (!last.hasAllTables()
-                        || log.stream()
-                                .flatMap(its -> its.tables().stream())
-                                .anyMatch(table ->
-                                        table.history().isEmpty()
-                                                && last.table(table.id()).isEmpty()));
+        if (!last.hasAllTables()) return now.isAfter(last.time().plusMillis(REPEAT_MILLIS));
+        return unsaved.remainAfter(
+                        HybridTime.max(lastEnded, last.time().plusMillis(MIN_INTERVAL_MILLIS)))
+                && (unsaved.supplements() >= Supplements.MAX_PER_BACKUP
+                        || !Supplements.areAllowed(writer.client()));
     }
 
     private void backUp() {
         var shared = new SharedBackup(writer, id -> state = state.withRunning(id));
         var _ = new BackupJob(writer.client(), writer.target(), writer.progress()).run(shared);
+        lastEnded = now();
         survey();
         state = state.finished(shared.writers(), schedule.requests());
     }
@@ -119,11 +127,15 @@ final class FullBackups {
                 .filter(Gap::isLeftOut)
                 .forEach(gap -> problems.add("in the last backup, " + gap.text()));
         problem = String.join("; ", problems);
-        state =
-                state.withBackups(
-                        times.isEmpty() ? HybridTime.ZERO : times.getFirst(),
-                        times.isEmpty() ? HybridTime.ZERO : times.getLast(),
-                        usable.stream().mapToLong(Manifest::ownBytes).sum());
+        backupBytes = usable.stream().mapToLong(Manifest::ownBytes).sum();
+        show(
+                times.isEmpty() ? HybridTime.ZERO : times.getFirst(),
+                times.isEmpty() ? HybridTime.ZERO : times.getLast());
         nextSurvey = now().plusMillis(SURVEY_MILLIS);
+    }
+
+    private void show(HybridTime first, HybridTime last) {
+        state = state.withBackups(first, last, backupBytes + logSize.bytes());
+        nextMeasurement = now().plusMillis(MEASURE_MILLIS);
     }
 }

@@ -3,7 +3,6 @@ package io.capstan.backup.schedule;
 import io.capstan.backup.format.BackupPlan;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.ChangeLog;
-import io.capstan.backup.format.DataFile;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.catalog.VersionHold;
@@ -11,7 +10,6 @@ import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// Deletes what no kept moment needs. The *anchor* is the newest backup from before the kept period
@@ -37,9 +35,7 @@ record Retention(BackupLocation target) {
     }
 
     private boolean isUsable(Manifest backup) {
-        return backup.isScheduled()
-                && new TreeSet<>(target.files(backup.id()))
-                        .containsAll(backup.files().stream().map(DataFile::name).toList());
+        return backup.isScheduled() && new Backups(target).missingFiles(backup).isEmpty();
     }
 
     void deleteUnfinished(Predicate<String> ids) {
@@ -64,6 +60,10 @@ record Retention(BackupLocation target) {
                     && !others.contains(folder)
                     && others.stream().noneMatch(other -> mayUse(other, folder.id(), now)))
                 delete(folder);
+        String firstKept = Backups.Series.SUPPLEMENT.newId(anchor.get().time(), 0);
+        var supplements = new Backups(target, Backups.Series.SUPPLEMENT);
+        for (String id : supplements.idsAmong(target.folders()))
+            if (id.compareTo(firstKept) < 0) delete(supplements.open(id));
         new ChangeLog(target).deleteBefore(anchor.get().time().plusMillis(-LOG_MARGIN_MILLIS));
     }
 

@@ -7,6 +7,7 @@ import io.capstan.backup.format.MissingKeyException;
 import io.capstan.backup.format.Segment;
 import io.capstan.backup.job.PartWriter;
 import io.capstan.backup.log.LogRecorder;
+import io.capstan.backup.log.UnsavedTables;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.JobRun;
@@ -17,10 +18,12 @@ import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a schedule. Its thread records the log and saves the checkpoints; a second one takes
-/// the full backups. A failure of one does not interrupt the other.
+/// the full backups, and a third the supplements. A failure of one does not interrupt the others.
 ///
 /// Invariant: a checkpoint names only a moment that the target has, and holds the versions that the
 /// target's last segment needs.
@@ -28,15 +31,21 @@ final class ScheduleRun {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final long OWNER_CHECK_NANOS = 10_000_000_000L;
 
+    /// So long the first backup waits for the log, which can continue only a backup from after its
+    /// start.
+    private static final long LOG_START_NANOS = 5_000_000_000L;
+
     private final JobNode node;
     private final JobRun run;
     private final BackupSchedule schedule;
     private final TargetOwner owner;
     private final ChangeLog log;
     private final FullBackups backups;
+    private final Supplements supplements;
     private StandingJob.Hold hold;
     private @Nullable LogRecorder recorder;
     private volatile Optional<Segment> last = Optional.empty();
+    private volatile UnsavedTables unsaved = UnsavedTables.NONE;
     private volatile @Nullable RuntimeException ending;
 
     ScheduleRun(JobNode node, JobRun run, TargetOwner owner) {
@@ -48,6 +57,9 @@ final class ScheduleRun {
         PartWriter writer = ScheduledBackups.writer(node, run.job(), owner.target(), this::check);
         log = new ChangeLog(writer.target());
         backups = new FullBackups(run.job(), writer);
+        supplements =
+                new Supplements(
+                        ScheduledBackups.writer(node, run.job(), owner.target(), this::check));
     }
 
     private void check() {
@@ -58,7 +70,10 @@ final class ScheduleRun {
 
     void runUntilStopped() {
         owner.require(node.name());
-        node.threads().execute(this::takeBackups);
+        long startNanos = node.client().runtime().monotonicNanos();
+        node.threads().execute(() -> repeat(() -> takeBackup(startNanos)));
+        if (schedule.isContinuous())
+            node.threads().execute(() -> repeat(() -> supplements.step(unsaved)));
         try {
             while (true) {
                 long untilNanos = node.client().runtime().monotonicNanos() + OWNER_CHECK_NANOS;
@@ -71,11 +86,18 @@ final class ScheduleRun {
         }
     }
 
-    private void takeBackups() {
+    private void takeBackup(long startNanos) {
+        if (last.isPresent()
+                || !schedule.isContinuous()
+                || node.client().runtime().monotonicNanos() - startNanos > LOG_START_NANOS)
+            backups.step(last, unsaved);
+    }
+
+    private void repeat(Runnable step) {
         try {
             for (; ; run.sleep(PAUSE)) {
                 check();
-                if (last.isPresent() || !schedule.isContinuous()) backups.step(last);
+                step.run();
             }
         } catch (RuntimeException stoppedOrDefect) {
             ending = stoppedOrDefect;
@@ -89,8 +111,12 @@ final class ScheduleRun {
         check();
         if (!schedule.isContinuous()) run.sleep(PAUSE);
         String problem =
-                (schedule.isContinuous() ? record() : Optional.<String>empty())
-                        .orElseGet(backups::problem);
+                Stream.of(
+                                schedule.isContinuous() ? record().orElse("") : "",
+                                supplements.problem(),
+                                backups.problem())
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining("; "));
         BackupState state = backups.state();
         var checkpoint =
                 new StandingJob.Checkpoint(
@@ -106,7 +132,9 @@ final class ScheduleRun {
     private HybridTime restorable(BackupState state) {
         Segment segment = last.orElse(null);
         if (segment == null)
-            return schedule.isContinuous() ? run.job().checkpoint().reached() : state.last();
+            return schedule.isContinuous()
+                    ? HybridTime.max(run.job().checkpoint().reached(), state.last())
+                    : state.last();
         return segment.chainStart().isAfter(state.last())
                 ? state.last()
                 : HybridTime.max(state.last(), segment.complete());
@@ -119,6 +147,7 @@ final class ScheduleRun {
                 recorder =
                         new LogRecorder(node.client(), log, run.job().run(), segmentToContinue());
             last = Optional.of(recorder.recordSegment());
+            unsaved = recorder.unsaved();
             hold = new StandingJob.Hold(recorder.position(), schedule.maxLag(), List.of("*"));
             return recorder.obstacle();
         } catch (BackupException | CapstanException e) {

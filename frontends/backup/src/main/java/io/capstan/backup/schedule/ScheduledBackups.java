@@ -24,9 +24,12 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.secret.SecretKeys;
 import io.capstan.core.secret.SecretUnavailable;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.WireWriter;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The standing job that takes backups. The node with the lease runs a [ScheduleRun]. All others
 /// save their parts of the backup that its checkpoint names.
@@ -42,6 +45,9 @@ public final class ScheduledBackups implements StandingWork {
 
     /// When this node last saw each backup running.
     private final Map<String, Long> seenNanos = new TreeMap<>();
+
+    /// The backups for which a thread works here. A second one would write the same receipts.
+    private final Set<String> helped = new TreeSet<>();
 
     public ScheduledBackups(JobNode node, Targets targets) {
         this.node = node;
@@ -61,7 +67,9 @@ public final class ScheduledBackups implements StandingWork {
         StandingJob.Checkpoint before = job.checkpoint();
         try (BackupLocation target = targets.open(schedule.target(), secret)) {
             check(schedule);
-            if (!owner(job, target).claim() || before.state().isEmpty())
+            boolean wasClaimed = owner(job, target).claim();
+            if (wasClaimed) target.requireWritable(node.client().runtime().randomLong());
+            if (!wasClaimed || before.state().isEmpty())
                 return new StandingJob.Checkpoint(
                         BackupState.CODEC.encode(
                                 BackupState.createdAt(Snapshot.clusterTime(node.client()))),
@@ -78,6 +86,18 @@ public final class ScheduledBackups implements StandingWork {
                         ? new StandingJob.Hold(
                                 before.hold().since(), schedule.maxLag(), before.hold().tables())
                         : StandingJob.Hold.NONE);
+    }
+
+    @Override
+    public Bytes answer(String user, Bytes question) {
+        if (!question.equals(FolderCheck.QUESTION))
+            return StandingWork.super.answer(user, question);
+        if (!targets.folders().isEmpty()) node.require(user, Grant.EVERYTHING);
+        var out = new WireWriter();
+        targets.folders()
+                .forEach(folder ->
+                        FolderCheck.of(folder, node.client().runtime().randomLong()).write(out));
+        return out.take();
     }
 
     static void requireOwnersRights(JobNode node, StandingJob job) {
@@ -141,7 +161,7 @@ public final class ScheduledBackups implements StandingWork {
         if (id.isEmpty()) return;
         boolean isNew = !isRunning(id);
         seenNanos.put(id, node.client().runtime().monotonicNanos());
-        if (isNew) node.threads().execute(() -> help(job, id));
+        if (isNew && helped.add(id)) node.threads().execute(() -> help(job, id));
     }
 
     private synchronized boolean isRunning(String id) {
@@ -166,6 +186,10 @@ public final class ScheduledBackups implements StandingWork {
                     .ifPresent(writer::saveOwn);
         } catch (BackupException | CapstanException | SecretUnavailable | JobRun.Stopped _) {
             // The coordinator saves whatever is left.
+        } finally {
+            synchronized (this) {
+                helped.remove(id);
+            }
         }
     }
 }

@@ -13,10 +13,10 @@ record TargetOwner(BackupLocation target, ClusterId cluster, String schedule) {
     private static final String FILE = "schedule/owner";
     private static final int MAX_BYTES = 256;
 
-    /// Returns whether it was this schedule's already. It always writes, to show that it can.
+    /// Returns whether it was this schedule's already.
     boolean claim() {
         boolean wasClaimed = isClaimed();
-        target.write(FILE, Bytes.utf8(text() + "\n").toArray());
+        if (!wasClaimed) target.write(FILE, Bytes.utf8(text() + "\n").toArray());
         return wasClaimed;
     }
 

@@ -10,6 +10,7 @@ import io.capstan.client.net.job.Destinations;
 import io.capstan.core.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /// Opens the target of a schedule at a node.
 @FunctionalInterface
@@ -20,20 +21,37 @@ public interface Targets {
     /// `secret` is from [S3Settings#encode], or empty.
     BackupLocation open(String target, Bytes secret);
 
+    /// Those in which targets may lie.
+    default List<Path> folders() {
+        return List.of();
+    }
+
     /// The real folders and buckets that the node's configuration allows.
     static Targets within(Destinations allowed) {
-        return (target, secret) -> {
-            if (target.startsWith(S3Location.SCHEME)) {
-                S3Settings settings = S3Settings.decode(secret, S3_TIMEOUT);
-                allowed.requireUrl(settings.endpoint());
-                settings.authorities().ifPresent(file -> requireBundle(allowed, file));
-                return new S3Location(target, settings);
+        return new Targets() {
+            @Override
+            public BackupLocation open(String target, Bytes secret) {
+                return openWithin(allowed, target, secret);
             }
-            if (!target.startsWith("/") || target.contains("\0"))
-                throw new BackupException(
-                        "the target must be an absolute path or s3://BUCKET/PREFIX");
-            return new DirectoryLocation(allowed.requireFolder(Path.of(target)));
+
+            @Override
+            public List<Path> folders() {
+                return allowed.folders();
+            }
         };
+    }
+
+    private static BackupLocation openWithin(Destinations allowed, String target, Bytes secret) {
+        if (target.startsWith(S3Location.SCHEME)) {
+            S3Settings settings = S3Settings.decode(secret, S3_TIMEOUT);
+            allowed.requireUrl(settings.endpoint());
+            settings.authorities().ifPresent(file -> requireBundle(allowed, file));
+            settings.credentialsFile().ifPresent(allowed::requireFolder);
+            return new S3Location(target, settings);
+        }
+        if (!target.startsWith("/") || target.contains("\0"))
+            throw new BackupException("the target must be an absolute path or s3://BUCKET/PREFIX");
+        return new DirectoryLocation(allowed.requireFolder(Path.of(target)));
     }
 
     /// The command may have taken it from its environment without the user's knowing.

@@ -1,5 +1,6 @@
 package io.capstan.backup.store;
 
+import io.capstan.backup.BackupException;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +24,20 @@ public interface BackupLocation extends AutoCloseable {
 
     /// The names of the folder's files, each as `FOLDER/FILE`, in no order.
     List<String> files(String folder);
+
+    /// The size of all files in the folder.
+    long sizeBytes(String folder);
+
+    /// Throws unless a new file can be written. That file stays if the location refuses deletions.
+    default void requireWritable(long random) {
+        String name = "check-" + Long.toHexString(random) + "/file";
+        write(name, new byte[1]);
+        try {
+            delete(name);
+        } catch (BackupException _) {
+            // No backup depends on a deletion.
+        }
+    }
 
     @Override
     default void close() {}

@@ -102,6 +102,11 @@ public record DirectoryLocation(Path root) implements BackupLocation {
         }
     }
 
+    @Override
+    public long sizeBytes(String folder) {
+        return files(folder).stream().mapToLong(name -> root.resolve(name).toFile().length()).sum();
+    }
+
     private static Path parent(Path path) {
         return Objects.requireNonNull(path.getParent());
     }
@@ -113,12 +118,19 @@ public record DirectoryLocation(Path root) implements BackupLocation {
                             "permission denied; give this user access, or name another directory";
                     case FileAlreadyExistsException _, NotDirectoryException _ ->
                             cause.getMessage() + " is a file; name a directory";
+                    case IOException _ when action.equals("write") && isReadOnly(path) ->
+                            "the file system is read-only for this process; under systemd add the folder to the unit's ReadWritePaths, and in a container mount a volume there";
                     default ->
                             cause.getMessage()
                                     + "; make sure that the file system works and has free space,"
                                     + " or name another target";
                 };
         return new BackupException("cannot %s %s: %s", action, path, advice);
+    }
+
+    private static boolean isReadOnly(Path path) {
+        if (Files.notExists(path) && path.getParent() != null) return isReadOnly(parent(path));
+        return Files.isDirectory(path) && !Files.isWritable(path);
     }
 
     @Override

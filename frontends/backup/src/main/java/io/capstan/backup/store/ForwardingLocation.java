@@ -42,6 +42,11 @@ public abstract class ForwardingLocation implements BackupLocation {
     }
 
     @Override
+    public long sizeBytes(String folder) {
+        return target.sizeBytes(folder);
+    }
+
+    @Override
     public void close() {
         target.close();
     }

@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -27,6 +26,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /// The objects below a prefix in a bucket: `s3://BUCKET/PREFIX`.
@@ -63,7 +63,7 @@ public final class S3Location implements BackupLocation {
         return S3Client.builder()
                 .endpointOverride(settings.endpoint())
                 .region(Region.of(settings.region()))
-                .credentialsProvider(StaticCredentialsProvider.create(settings.credentials()))
+                .credentialsProvider(settings.credentials())
                 // The environment could choose the mode `auto`, which asks for instance metadata.
                 .defaultsMode(DefaultsMode.STANDARD)
                 // Many servers other than AWS's support only these forms of requests.
@@ -158,6 +158,15 @@ public final class S3Location implements BackupLocation {
 
     @Override
     public List<String> files(String folder) {
+        return objects(folder).stream().map(file -> file.key().substring(prefix.length())).toList();
+    }
+
+    @Override
+    public long sizeBytes(String folder) {
+        return objects(folder).stream().mapToLong(S3Object::size).sum();
+    }
+
+    private List<S3Object> objects(String folder) {
         return call(
                 "list",
                 folder,
@@ -167,7 +176,6 @@ public final class S3Location implements BackupLocation {
                                         list -> list.bucket(bucket).prefix(prefix + folder + "/"))
                                 .contents()
                                 .stream()
-                                .map(file -> file.key().substring(prefix.length()))
                                 .toList());
     }
 
@@ -210,7 +218,31 @@ public final class S3Location implements BackupLocation {
                 .orElse("set AWS_CA_BUNDLE to a PEM file with its authority");
     }
 
-    private static String remedy(int status, String code) {
+    private String remedy(int status, String code) {
+        return switch (code) {
+            case "ExpiredToken", "InvalidToken", "InvalidTokenId", "TokenRefreshRequired" ->
+                    "AWS_SESSION_TOKEN has expired or is wrong: "
+                            + settings.credentialsFile()
+                                    .map(file -> "renew it in " + file)
+                                    .orElse(
+                                            "renew it. A schedule gets a new one by `capstan backup schedule alter` with --s3-config, or with --s3-credentials-file from a file that the nodes read again");
+            case "InvalidAccessKeyId" -> "AWS_ACCESS_KEY_ID is unknown there, or has expired";
+            case "SignatureDoesNotMatch" -> "check AWS_SECRET_ACCESS_KEY";
+            case "RequestTimeTooSkewed" -> "correct the clock of this machine or of the server";
+            case "AuthorizationHeaderMalformed",
+                    "InvalidRegion",
+                    "IllegalLocationConstraintException",
+                    "PermanentRedirect" ->
+                    "check AWS_REGION and AWS_ENDPOINT_URL";
+            case "InvalidObjectState" ->
+                    "the object is archived: bring it back to a storage class that can be read";
+            case "RequestTimeout", "IncompleteBody", "BadDigest" ->
+                    "the upload did not arrive whole: check the network and any proxy";
+            default -> remedyByStatus(status, code);
+        };
+    }
+
+    private static String remedyByStatus(int status, String code) {
         if (status == 507 || code.contains("Quota"))
             return "it is full: free space or raise the quota";
         if (status >= 500 || status == 429)
@@ -219,7 +251,10 @@ public final class S3Location implements BackupLocation {
             case 401, 403 ->
                     "check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and their rights on the bucket";
             case 404 -> "create the bucket, or correct its name";
-            default -> "check AWS_REGION and AWS_ENDPOINT_URL";
+            default ->
+                    code.isEmpty()
+                            ? "check AWS_REGION and AWS_ENDPOINT_URL"
+                            : "look this code up in the server's manual, and check the bucket's rules and limits";
         };
     }
 

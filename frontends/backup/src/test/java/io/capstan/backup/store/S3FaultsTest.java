@@ -7,16 +7,22 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.capstan.backup.BackupException;
+import io.capstan.core.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// A server on loopback that misbehaves. scripts/live/backup-s3.sh uses a real one.
 @Tag("slow")
@@ -54,6 +60,48 @@ class S3FaultsTest {
     @Test
     void aFullServerNamesTheRemedy() {
         assertWriteFails(exchange -> answer(exchange, 507), "it is full", "free space");
+    }
+
+    @Test
+    void anExpiredTokenIsNamed() {
+        byte[] body = Bytes.utf8("<Error><Code>ExpiredToken</Code></Error>").toArray();
+        assertWriteFails(
+                exchange -> {
+                    exchange.getRequestBody().readAllBytes();
+                    exchange.sendResponseHeaders(400, body.length);
+                    exchange.getResponseBody().write(body);
+                    exchange.close();
+                },
+                "AWS_SESSION_TOKEN has expired",
+                "--s3-credentials-file");
+    }
+
+    @Test
+    void aCredentialsFileIsReadForEachRequest(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("credentials");
+        List<String> tokens = new CopyOnWriteArrayList<>();
+        server.createContext(
+                "/",
+                exchange -> {
+                    tokens.add(exchange.getRequestHeaders().getFirst("X-Amz-Security-Token"));
+                    answer(exchange, 200);
+                });
+        Bytes stored = S3Settings.encode(variables(), file);
+        try (var target = new S3Location("s3://bucket/p", S3Settings.decode(stored, timeout))) {
+            assertThatThrownBy(() -> target.exists("a/b"))
+                    .isInstanceOf(BackupException.class)
+                    .hasMessageContaining(file + " is missing");
+            for (String token : List.of("first", "second")) {
+                Files.writeString(
+                        file,
+                        "[default]\naws_access_key_id = k\naws_secret_access_key = s\naws_session_token = "
+                                + token
+                                + "\n[other]\naws_session_token = wrong\n");
+                assertThat(target.exists("a/b")).isTrue();
+            }
+        }
+        assertThat(tokens).containsExactly("first", "second");
+        assertThat(stored.utf8()).doesNotContain("the-secret");
     }
 
     @Test

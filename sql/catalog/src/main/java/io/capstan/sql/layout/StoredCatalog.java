@@ -108,6 +108,19 @@ public final class StoredCatalog {
         return mark.toArray()[1] == 0 ? Stage.OVERWRITING : Stage.CLOSED;
     }
 
+    /// Whether a restore has created the database and not ended, so that no client has ever used
+    /// it.
+    public boolean isBeingCreated() {
+        return stage() == Stage.OVERWRITING
+                && row(StorageKeys.NEXT_ID) == null
+                && SqlCatalog.INITIAL.entries().containsAll(catalog.entries());
+    }
+
+    /// Whether it is a [TemporaryDatabase].
+    public boolean isTemporary() {
+        return TemporaryDatabase.in(keyspace, row(TemporaryDatabase.KEY)).isPresent();
+    }
+
     /// The catalog's version tells one restore from another.
     public static Bytes mark(Stage stage, long version) {
         return new WireWriter().u8(NO_ENTRY).bool(stage == Stage.CLOSED).i64(version).take();
@@ -173,6 +186,24 @@ public final class StoredCatalog {
         storageOf(catalog)
                 .forEach((id, name) -> changed.put(StorageKeys.garbage(id), Bytes.utf8(name)));
         storageOf(edited).keySet().forEach(id -> changed.remove(StorageKeys.garbage(id)));
+        return new StoredCatalog(keyspace, changed);
+    }
+
+    /// The same with each sequence that has come further in `other` at that position.
+    public StoredCatalog withFurtherSequencesOf(StoredCatalog other) {
+        SortedMap<Bytes, Bytes> changed = new TreeMap<>(rows);
+        for (SequenceDefinition own : catalog.sequences()) {
+            if (!(other.catalog.entry(own.oid()).orElse(null) instanceof SequenceDefinition its))
+                continue;
+            SequenceCounter there = SequenceCounter.decode(its, other.counter(its));
+            long here = SequenceCounter.decode(own, counter(own)).lastValue();
+            boolean isFurther =
+                    own.options().increment() > 0
+                            ? there.lastValue() > here
+                            : there.lastValue() < here;
+            if (isFurther || (there.lastValue() == here && there.called()))
+                changed.put(StorageKeys.sequenceCounter(own.counterId()), there.encode());
+        }
         return new StoredCatalog(keyspace, changed);
     }
 

@@ -7,7 +7,6 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.DatabaseLocale;
-import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.table.transaction.Database;
@@ -83,15 +82,7 @@ record Databases(SchemaEdit edit) {
                     SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
         if (KeyspaceNames.BUILT_IN_DATABASES.contains(name))
             throw SqlException.unsupported("dropping the built-in database \"" + name + "\"");
-        KvDatabase store = edit.database().store();
-        String main = KeyspaceNames.ofDatabase(name);
-        // The main keyspace goes last, so that an interrupted statement can be repeated.
-        store.keyspaces().stream()
-                .map(Keyspace::name)
-                .filter(keyspace -> keyspace.startsWith(main + "."))
-                .toList()
-                .forEach(store::dropKeyspace);
-        store.dropKeyspace(main);
+        Database.drop(edit.database().store(), name);
     }
 
     private boolean exists(String name) {

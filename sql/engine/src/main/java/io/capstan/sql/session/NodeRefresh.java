@@ -6,6 +6,7 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.TemporaryDatabase;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.Database;
@@ -18,7 +19,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /// Keeps a node ready to be cut off: it has each database's catalog, and values of the sequences.
-/// It also ends the fences of conversions whose nodes have died.
+/// It also ends the fences of conversions whose nodes have died, and drops abandoned temporary
+/// databases.
 public final class NodeRefresh {
     /// How often a node calls [#runRound].
     public static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -62,6 +64,16 @@ public final class NodeRefresh {
                     blocks.refill(database);
                 });
         }
+        if (visitsAll) names.forEach(name -> attempt(() -> dropIfExpired(name)));
+    }
+
+    private void dropIfExpired(String name) {
+        if (!name.startsWith(TemporaryDatabase.NAME_PREFIX)) return;
+        String main = KeyspaceNames.ofDatabase(name);
+        store.pin(main)
+                .flatMap(pinned -> TemporaryDatabase.in(main, pinned.get(TemporaryDatabase.KEY)))
+                .filter(found -> found.untilMicros() < databases.apply(name).unixMicros())
+                .ifPresent(_ -> Database.drop(store, name));
     }
 
     private void listDatabases() {

@@ -16,6 +16,7 @@ import io.capstan.backup.store.DirectoryLocation;
 import io.capstan.client.net.Table;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.request.Row;
 import io.capstan.kernel.program.Deadline;
 import io.capstan.kernel.program.RangePrograms;
@@ -303,18 +304,20 @@ class BackupCommandsIT {
             sql(writer, "insert into t (a) values (2)");
             RestoreJob overtaken = prepareRestore(true);
             assertThatThrownBy(() ->
-                            overtaken.run(_ -> {
-                                assertThatThrownBy(() -> sql(writer, "commit"))
-                                        .isInstanceOf(SQLException.class);
-                                assertThatThrownBy(() -> sql(writer, "create table u ()"))
-                                        .hasMessageContaining("is being restored");
-                                backup(0, "restore --replace");
-                                cluster.run(
-                                        0,
-                                        "sql " + cluster.url(2, "live"),
-                                        "-c",
-                                        "insert into t (a) values (3)");
-                            }))
+                            overtaken.run(
+                                    Optional.empty(),
+                                    _ -> {
+                                        assertThatThrownBy(() -> sql(writer, "commit"))
+                                                .isInstanceOf(SQLException.class);
+                                        assertThatThrownBy(() -> sql(writer, "create table u ()"))
+                                                .hasMessageContaining("is being restored");
+                                        backup(0, "restore --replace");
+                                        cluster.run(
+                                                0,
+                                                "sql " + cluster.url(2, "live"),
+                                                "-c",
+                                                "insert into t (a) values (3)");
+                                    }))
                     .hasMessageContaining("another restore");
             assertThat(sql(writer, "insert into t (a) values (4) returning id")).isEqualTo("11");
             assertThat(sql(writer, "select sum(a) from t")).isEqualTo("7");
@@ -412,6 +415,72 @@ class BackupCommandsIT {
         cluster.run(
                 0, output.replaceFirst("(?s).*: capstan (table restore \\S+ --at \\S+).*", "$1"));
         assertThat(cluster.sql("undo", "select * from later, t")).isEqualTo("7");
+    }
+
+    private static void runUndos(String output) {
+        List<String> undos = output.lines().filter(line -> line.startsWith("to undo")).toList();
+        assertThat(undos)
+                .isNotEmpty()
+                .allSatisfy(line -> cluster.run(0, line.replaceFirst(".*: capstan ", "")));
+    }
+
+    @Test
+    void theRowsOfAnAvailableTableAreCountedAndComeBackWithTheUndo() throws SQLException {
+        cluster.sql("capstan", "create database carts");
+        cluster.sql("carts", "create table stock as select 1 id");
+        String before = cluster.timeAfterWrites("sql.carts");
+        cluster.sql(
+                "carts",
+                "create table t (id int primary key) with (replication = quorum, shards = 1)");
+        cluster.sql("carts", "insert into t values (0)");
+        backup(0, "create --table sql.carts");
+        cluster.sql("carts", "insert into t select generate_series(1, 50)");
+        assertThat(backup(0, "restore --replace --nontransactional keep"))
+                .contains("t stays as it is", " 0 rows changed");
+        String output = backup(0, "restore --replace");
+        assertThat(output).contains("50 rows changed");
+        runUndos(output);
+        output = cluster.run(0, "table restore sql.carts --at " + before);
+        assertThat(output).contains("51 rows in public.t of sql.carts");
+        runUndos(output);
+        assertThat(cluster.sql("carts", "select count(*) from t, stock")).isEqualTo("51");
+    }
+
+    @Test
+    void aTableWithAnotherPolicyIsRestoredInPlaceAndThatIsUndone() {
+        cluster.table("moved", "--shards 1", 3);
+        List<String> saved = cluster.rows("moved");
+        backup(0, "create --table moved");
+        for (String policy :
+                List.of(
+                        "--shards 1 --replication paxos",
+                        QUORUM + "lww",
+                        QUORUM + "siblings",
+                        "--partitioning range")) {
+            cluster.client.dropTable("moved");
+            TablePolicy changed = cluster.table("moved", policy, 5).policy();
+            String output = backup(0, "restore --replace");
+            assertThat(cluster.rows("moved")).isEqualTo(saved);
+            runUndos(output);
+            assertThat(cluster.rows("moved")).hasSize(5);
+            assertThat(cluster.client.table("moved").policy()).isEqualTo(changed);
+        }
+    }
+
+    @Test
+    void nothingChangesIfTheUndoCannotBeSaved() throws IOException {
+        Table table = cluster.table("clicks", QUORUM + "lww", 1);
+        backup(0, "create --table clicks");
+        table.put(key(9), CHANGED);
+        assertThat(
+                        backup(
+                                1,
+                                "restore --replace --undo-to "
+                                        + Files.createFile(folder.resolve("file"))))
+                .contains("nothing was changed", "--no-undo");
+        assertThat(backup(0, "restore --replace --no-undo"))
+                .contains("1 row changed")
+                .doesNotContain("to undo");
     }
 
     @Test

@@ -206,6 +206,19 @@ public final class Clients {
         return rows;
     }
 
+    /// The rows that neither expire nor may still be written, in a state of which the history knows
+    /// nothing.
+    public SortedMap<Integer, Long> uncheckedRows() {
+        SortedMap<Integer, Long> rows = new TreeMap<>();
+        application
+                .read()
+                .forEach((key, item) -> {
+                    if (!history.isInDoubt(key) && !history.mayHaveExpired(key, Long.MAX_VALUE))
+                        rows.put(key, item.value());
+                });
+        return rows;
+    }
+
     public void requireRows(SortedMap<Integer, Long> expected) {
         compare(expected, expected::containsKey);
     }

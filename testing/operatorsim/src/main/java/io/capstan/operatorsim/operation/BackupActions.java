@@ -3,16 +3,21 @@ package io.capstan.operatorsim.operation;
 import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.cluster.UndoPoint;
+import io.capstan.backup.format.DataFile;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.NontransactionalRows;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
+import io.capstan.backup.job.Undo;
 import io.capstan.backup.log.Moment;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.catalog.ClusterSettings;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.node.Protocols;
 import io.capstan.operatorsim.application.Kind;
@@ -31,18 +36,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Runs the product's jobs for backups and restores. Each action returns whether it has taken
 /// effect.
 public final class BackupActions {
     /// Each key has a state in it that it had between the two times.
-    private record Backup(Manifest manifest, long fromMillis, long toMillis) {}
+    private record Backup(Moment source, long fromMillis, long toMillis) {
+        Manifest manifest() {
+            return source.manifest();
+        }
+    }
 
-    private static final Pattern ADVICE_TO_DROP =
-            Pattern.compile("table (\\S+) exists, .*; drop it");
     private static final long CLOCK_MARGIN_MILLIS = 1_000;
 
     /// A setting without effect, which must reach the new cluster.
@@ -54,7 +60,7 @@ public final class BackupActions {
     private final Clients clients;
     private final Runnable forgetReplicas;
     private final ContinuousBackup continuous;
-    private BackupLocation files = new MemoryLocation();
+    private final BackupLocation files = new MemoryLocation();
     private Optional<Manifest> latest = Optional.empty();
 
     /// The notice that backups lack the application's keys.
@@ -135,23 +141,54 @@ public final class BackupActions {
                                             && manifest.gaps().stream()
                                                     .map(Gap::table)
                                                     .anyMatch(subject.application::uses);
-                            return new Backup(manifest, mayLack ? 0 : from, threads.nowMillis());
+                            return new Backup(
+                                    sourceOf(manifest), mayLack ? 0 : from, threads.nowMillis());
                         });
         latest = Optional.of(backup.manifest());
         restorable.add(backup);
         return backup;
     }
 
-    /// Takes the application back to one of the backups.
-    public boolean restore(Runnable beginJob) {
+    private Moment sourceOf(Manifest backup) {
+        return new Moment(backup, files, List.of(), false);
+    }
+
+    /// Takes the application back to one of the backups, or to the moment that the schedule shows.
+    /// `change` comes between that and the restore.
+    public boolean restore(Runnable change) {
         if (restorable.isEmpty()) save();
-        Backup backup = subject.random.pick(restorable);
+        Backup backup =
+                continuous.isOn() && subject.random.chance(0.4)
+                        ? shownMoment()
+                        : subject.random.pick(restorable);
         moveOn();
-        beginJob.run();
+        change.run();
         restoreInPlace(backup);
         if (subject.hasChangedReplicas) subject.declareReplicas(subject.kind.replicas());
         resumeFrom(backup, "after a restore");
         return true;
+    }
+
+    /// A table without transactions stays as it is, or goes back to an earlier backup.
+    private Backup shownMoment() {
+        clients.write(2);
+        long from = threads.nowMillis();
+        continuous.awaitRestorable(from);
+        boolean isLogged = hasTransactions();
+        Moment moment = continuous.lastMoment();
+        // Retention goes on meanwhile.
+        var copy = new MemoryLocation();
+        for (DataFile file : moment.manifest().files())
+            copy.write(
+                    file.name(), moment.files().read(file.name(), file.sizeBytes()).orElseThrow());
+        return new Backup(
+                new Moment(moment.manifest(), copy, List.of(), moment.isFromLog()),
+                isLogged ? from : 0,
+                isLogged ? threads.nowMillis() : Long.MAX_VALUE);
+    }
+
+    private boolean hasTransactions() {
+        return subject.tables().stream().allMatch(table -> table.policy().has(Trait.TRANSACTIONS));
     }
 
     /// Takes the application back by a few seconds, from the old versions of its rows.
@@ -168,22 +205,10 @@ public final class BackupActions {
                                         .map(table ->
                                                 SavedTable.empty(table.name(), table.policy()))
                                         .toList()));
-        Manifest past =
-                threads.get(
-                        "a backup of the past",
-                        () ->
-                                cluster.call(process ->
-                                        new BackupJob(
-                                                        process.client(),
-                                                        files,
-                                                        new Progress(0, notices::add))
-                                                .run(
-                                                        selection,
-                                                        Optional.empty(),
-                                                        Optional.of(Instant.ofEpochMilli(at)))));
+        Manifest past = savePast(selection, Instant.ofEpochMilli(at), notices::add);
         for (String notice : notices)
             if (notice.contains("as it is now") || isOmission(notice)) throw new Refusal(notice);
-        var backup = new Backup(past, at - CLOCK_MARGIN_MILLIS, at + CLOCK_MARGIN_MILLIS);
+        var backup = new Backup(sourceOf(past), at - CLOCK_MARGIN_MILLIS, at + CLOCK_MARGIN_MILLIS);
         restoreInPlace(backup);
         resumeFrom(backup, "after going back in time");
         return true;
@@ -199,22 +224,95 @@ public final class BackupActions {
                 .toList();
     }
 
+    private Manifest savePast(TableSelection selection, Instant at, Consumer<String> notices) {
+        return threads.get(
+                "a backup of the past",
+                () ->
+                        cluster.call(process ->
+                                new BackupJob(process.client(), files, new Progress(0, notices))
+                                        .run(selection, Optional.empty(), Optional.of(at))));
+    }
+
+    /// Restores, undoes that as the restore says, and undoes the undo.
+    ///
+    /// Laws: a moment takes no row from a table without transactions, and each undo brings back
+    /// exactly the rows from before.
     private void restoreInPlace(Backup backup) {
         List<SavedTable> saved = backup.manifest().tables();
         List<String> groups = groupsIn(saved);
+        boolean isCompared = subject.kind.promise() != Kind.Promise.NONE;
+        SortedMap<Integer, Long> before = settledRows();
+        boolean keepsRows =
+                backup.source().isFromLog()
+                        && backup.toMillis() == Long.MAX_VALUE
+                        && !hasTransactions()
+                        && Subject.endingJobs(cluster.catalog()).stream()
+                                .noneMatch(job -> job.kind().equals(TableCopy.JOB_KIND));
         subject.perhapsCrashWithin(1_000);
-        restore(
-                saved.stream()
-                        .filter(table -> groups.contains(TableSelection.nameFor(table.groupName())))
-                        .toList(),
-                true);
+        List<Undo> undos =
+                restore(
+                        backup.source().files(),
+                        saved.stream()
+                                .filter(table ->
+                                        groups.contains(TableSelection.nameFor(table.groupName())))
+                                .toList(),
+                        true,
+                        NontransactionalRows.defaultFor(backup.source()));
+        SortedMap<Integer, Long> after = settledRows();
+        threads.require(
+                !isCompared || !keepsRows || after.entrySet().containsAll(before.entrySet()),
+                ViolationCollector.LOST_WRITE,
+                () -> "a moment has replaced " + before + " by older rows: " + after);
+        List<Undo> redos = runAll(undos);
+        if (isCompared) requireRows(before, "after the printed undo");
+        runAll(redos);
+        if (isCompared) requireRows(after, "after the undo of that undo");
+    }
+
+    private SortedMap<Integer, Long> settledRows() {
+        if (subject.kind.promise() != Kind.Promise.READ) threads.sleep(Recoveries.SPREAD_MILLIS);
+        return threads.get("reading the table", clients::uncheckedRows);
+    }
+
+    private void requireRows(SortedMap<Integer, Long> expected, String when) {
+        threads.eventually(
+                ViolationCollector.LOST_WRITE,
+                "comparing the rows " + when,
+                () -> {
+                    SortedMap<Integer, Long> found = clients.uncheckedRows();
+                    Failure.unless(found.equals(expected), () -> found + " instead of " + expected);
+                });
+    }
+
+    /// Does what the printed commands do, and returns what those print.
+    private List<Undo> runAll(List<Undo> undos) {
+        List<Undo> printed = new ArrayList<>();
+        for (Undo undo : undos) {
+            threads.trace("runs the undo " + undo.getClass().getSimpleName());
+            printed.addAll(
+                    switch (undo) {
+                        case Undo.FromBackup(Manifest backup) ->
+                                restore(files, backup.tables(), true, NontransactionalRows.REPLACE);
+                        case Undo.FromVersions(UndoPoint point) ->
+                                restore(
+                                        files,
+                                        savePast(
+                                                        new TableSelection(point.tables()),
+                                                        point.time(),
+                                                        threads::trace)
+                                                .tables(),
+                                        true,
+                                        NontransactionalRows.KEEP);
+                    });
+        }
+        return printed;
     }
 
     /// Takes a backup. Running the result restores all its tables.
     Runnable saveForRecovery() {
         Backup backup = save();
         return () -> {
-            restore(withoutUsers(backup), true);
+            restore(files, withoutUsers(backup), true, NontransactionalRows.REPLACE);
             resumeFrom(backup, "after a recovery and a restore");
         };
     }
@@ -236,7 +334,12 @@ public final class BackupActions {
         clients.audit("before a restore");
     }
 
-    private void restore(List<SavedTable> tables, boolean replaces) {
+    /// Returns the undos of the first attempt that may have changed something.
+    private List<Undo> restore(
+            BackupLocation source,
+            List<SavedTable> tables,
+            boolean replaces,
+            NontransactionalRows rule) {
         // A small memory table cannot have more shards.
         boolean setsShards =
                 subject.random.nextBoolean()
@@ -249,38 +352,42 @@ public final class BackupActions {
                         Optional.of(1 + subject.random.below(3)).filter(_ -> setsShards),
                         replaces,
                         false,
-                        Protocols.REGISTRY);
+                        Protocols.REGISTRY,
+                        rule);
+        List<Undo> undos = new ArrayList<>();
+        List<RestoreJob> attempts = new ArrayList<>();
         threads.retry(
                 "a restore",
-                () -> {
-                    try {
-                        cluster.run(client ->
-                                RestoreJob.prepare(
-                                                client,
-                                                files,
-                                                tables,
-                                                options,
-                                                new Progress(0, threads::trace))
-                                        .run());
-                    } catch (Failure failure) {
-                        dropIfAdvised(failure);
-                        throw failure;
-                    }
-                });
-    }
-
-    private void dropIfAdvised(Failure failure) {
-        Matcher advice = ADVICE_TO_DROP.matcher(failure.why());
-        if (!advice.find()) return;
-        clients.mirror().tableIsNew();
-        cluster.run(client -> client.dropTable(advice.group(1)));
+                () ->
+                        cluster.run(client -> {
+                            boolean isFirst =
+                                    undos.isEmpty()
+                                            || attempts.stream()
+                                                    .noneMatch(RestoreJob::isIncomplete);
+                            if (isFirst) undos.clear();
+                            RestoreJob job =
+                                    RestoreJob.prepare(
+                                            client,
+                                            source,
+                                            tables,
+                                            options,
+                                            new Progress(0, threads::trace));
+                            attempts.add(job);
+                            threads.trace(
+                                    "restores, and keeps "
+                                            + job.keptTables()
+                                            + " "
+                                            + job.warnings());
+                            job.run(Optional.of(() -> files), isFirst ? undos::add : _ -> {});
+                        }));
+        return undos;
     }
 
     /// The writes come first, so that they would use the follower's position again.
     private void resumeFrom(Backup backup, String when) {
         // Such a table is read from any replica, which may still lack the restore's writes.
         if (subject.kind.promise() == Kind.Promise.NONE) threads.sleep(Recoveries.SPREAD_MILLIS);
-        clients.rewind(backup.fromMillis(), backup.toMillis());
+        clients.rewind(backup.fromMillis(), Math.min(backup.toMillis(), threads.nowMillis()));
         forgetBackups();
         clients.writeThroughEachNode();
         clients.audit(when);
@@ -305,7 +412,7 @@ public final class BackupActions {
         replaceCluster();
         restoreSettings(backup);
         if (subject.kind.promise() != Kind.Promise.NONE) subject.perhapsCrashWithin(2_000);
-        restore(withoutUsers(backup), false);
+        restore(backup.source().files(), withoutUsers(backup), false, NontransactionalRows.REPLACE);
         threads.eventually(
                 ViolationCollector.LOST_WRITE,
                 "comparing the clusters",
@@ -343,18 +450,17 @@ public final class BackupActions {
 
     private Backup lastMoment() {
         long from = threads.nowMillis();
+        // Otherwise the workload's tables could not be compared.
         continuous.backUp();
         // Such a table must equal rows that were read before, and another backup may be due at any
         // time.
         boolean writes = subject.kind.promise() != Kind.Promise.NONE;
         if (writes) moveOn();
-        if (subject.tables().stream().allMatch(table -> table.policy().has(Trait.TRANSACTIONS)))
-            from = threads.nowMillis();
+        if (hasTransactions()) from = threads.nowMillis();
         continuous.awaitRestorable(threads.nowMillis());
         if (writes) moveOn();
         Moment moment = continuous.lastMoment();
-        files = moment.files();
-        return new Backup(moment.manifest(), from, threads.nowMillis());
+        return new Backup(moment, from, threads.nowMillis());
     }
 
     private void restoreSettings(Backup backup) {

@@ -3,10 +3,12 @@ package io.capstan.operatorsim.operation;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
-import io.capstan.backup.format.Backups;
+import io.capstan.backup.format.ChangeLog;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.format.Segment;
+import io.capstan.backup.log.LatestMoment;
 import io.capstan.backup.log.Moment;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
@@ -35,6 +37,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,7 +83,9 @@ final class ContinuousBackup {
     }
 
     void start() {
-        cluster.runJobsOf(this::work);
+        // As in a real node, all runners of a process share one.
+        Map<SimulatedJobs, StandingWork> works = new LinkedHashMap<>();
+        cluster.runJobsOf((node, jobs) -> works.computeIfAbsent(jobs, _ -> work(node, jobs)));
         threads.retry(
                 "creating a schedule",
                 () -> {
@@ -89,6 +94,7 @@ final class ContinuousBackup {
         awaitRestorable(threads.nowMillis());
         isOn = true;
         threads.start(this::watch);
+        threads.start(this::watchShownMoment);
     }
 
     /// The simulator adds the number of a service to its node's name. Now and then a write is slow,
@@ -104,6 +110,10 @@ final class ContinuousBackup {
                             jobs.displaceRunners();
                             node.client().runtime().sleep(Duration.ofMillis(random.below(6_000)));
                         }
+                        threads.require(
+                                !exists(name),
+                                ViolationCollector.LOST_WRITE,
+                                () -> "the schedule overwrites " + name);
                         super.write(name, content);
                     }
                 };
@@ -131,13 +141,52 @@ final class ContinuousBackup {
         List<Witness> last = new ArrayList<>();
         while (isOn) {
             threads.sleep(1_000 + random.below(3_000));
-            if (!last.isEmpty() && !reaches(last.getLast().time.millis())) continue;
+            if (!last.isEmpty() && !hasChangesUpTo(last.getLast().time)) continue;
             if (!threads.attempt(() -> last.add(cluster.call(process -> read(process.client()))))
                     || last.size() < 3
                     || !isOn) continue;
             compare(last.get(1), last.stream().map(Witness::shape).distinct().count() == 1);
             last.removeFirst();
         }
+    }
+
+    /// Law: the moment that the schedule shows is restored without options, also by its time.
+    private void watchShownMoment() {
+        for (; isOn; threads.sleep(2_000 + random.below(6_000)))
+            threads.attempt(() -> {
+                Optional<Row> row =
+                        cluster.call(process ->
+                                process.client()
+                                        .systemTable()
+                                        .get(StandingJob.key(BackupSchedule.KIND, NAME)));
+                if (isOn) row.ifPresent(its -> restoreShown(StandingJob.CODEC.decode(its.value())));
+            });
+    }
+
+    private Moment restoreShown(StandingJob job) {
+        HybridTime shown = job.checkpoint().reached();
+        Moment latest =
+                new LatestMoment(files, new MemoryLocation(), TableSelection.ALL)
+                        .open(false, threads::trace);
+        if (shown.equals(HybridTime.ZERO)) return latest;
+        // A stalled or recovered schedule may show a moment that a later backup has replaced.
+        boolean isKept =
+                threads.nowMillis() - shown.millis() < KEEP.toMillis() - CLOCK_MARGIN_MILLIS;
+        for (Moment each :
+                isKept
+                        ? List.of(latest, open(Moment.of(Instant.ofEpochMilli(shown.millis()))))
+                        : List.of(latest))
+            threads.require(
+                    each.manifest().hasAllTables() && !shown.isAfter(each.manifest().time()),
+                    ViolationCollector.LOST_WRITE,
+                    () ->
+                            "the schedule shows "
+                                    + Moment.text(shown)
+                                    + ", and a restore gets "
+                                    + each.manifest().id()
+                                    + " with "
+                                    + each.manifest().gaps());
+        return latest;
     }
 
     private static Witness read(CapstanClient client) {
@@ -249,7 +298,14 @@ final class ContinuousBackup {
         boolean mayBeUnusedKeyspace = !TableSelection.nameFor(table.name()).equals(table.name());
         boolean mayHaveLaterName =
                 table.name().startsWith("sql.copy") && laterNames(moment).findAny().isPresent();
-        return mayHaveLaterName
+        boolean isBeingCreated =
+                table.name().startsWith("sql.copy")
+                        && moment.gaps().stream()
+                                .anyMatch(gap ->
+                                        gap.table().equals(table.name())
+                                                && gap.text().contains("still creating"));
+        return isBeingCreated
+                || mayHaveLaterName
                 || mayBeUnusedKeyspace
                 || lacksUnseenTable
                 || refused.contains(TableSelection.nameFor(table));
@@ -272,8 +328,19 @@ final class ContinuousBackup {
         return Moment.open(files, new MemoryLocation(), time, TableSelection.ALL, Optional.empty());
     }
 
+    private boolean hasChangesUpTo(HybridTime time) {
+        var log = new ChangeLog(files);
+        Segment last = log.read(log.newest().orElseThrow());
+        return !time.isAfter(last.until())
+                && last.tables().stream()
+                        .filter(table -> !table.isDropped())
+                        .flatMap(table -> table.history().stream())
+                        .noneMatch(history -> time.isAfter(history.reached()));
+    }
+
     private boolean reaches(long millis) {
-        return Moment.latest(files).filter(time -> time.millis() >= millis).isPresent();
+        return Moment.latest(files).isPresent()
+                && job().orElseThrow().checkpoint().reached().millis() >= millis;
     }
 
     /// Waits until the files have all that was acknowledged by this true time.
@@ -282,7 +349,8 @@ final class ContinuousBackup {
                 "continuous backup",
                 () ->
                         Failure.unless(
-                                reaches(millis + CLOCK_MARGIN_MILLIS), () -> "the log is behind"));
+                                reaches(millis + CLOCK_MARGIN_MILLIS),
+                                () -> "the log is behind: " + job().orElseThrow().problem()));
     }
 
     /// Has the nodes take a full backup, for the tables without transactions.
@@ -309,26 +377,8 @@ final class ContinuousBackup {
 
     /// What is left if the cluster is lost now.
     Moment lastMoment() {
-        Moment moment =
-                Moment.latest(files)
-                        .map(this::open)
-                        .orElseGet(() ->
-                                new Moment(
-                                        new Backups(files).find(Backups.LATEST).requireManifest(),
-                                        files,
-                                        List.of()));
-        threads.require(
-                moment.manifest().gaps().stream()
-                        .filter(Gap::isLeftOut)
-                        .allMatch(ContinuousBackup::isAbandonedCopy),
-                ViolationCollector.LOST_WRITE,
-                () -> "the last moment has " + moment.manifest().gaps());
+        Moment moment = restoreShown(job().orElseThrow());
         threads.trace("restores the last moment, " + moment.manifest().id());
         return moment;
-    }
-
-    /// After a failed restore into a copy, SQL's workloads try again under another name.
-    private static boolean isAbandonedCopy(Gap gap) {
-        return gap.table().startsWith("sql.copy") && gap.text().contains("middle of a restore");
     }
 }

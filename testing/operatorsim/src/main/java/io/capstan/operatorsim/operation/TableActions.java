@@ -15,6 +15,7 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.operatorsim.application.Application;
 import io.capstan.operatorsim.application.Item;
 import io.capstan.operatorsim.cluster.Cluster;
+import io.capstan.operatorsim.cluster.Refusal;
 import io.capstan.operatorsim.cluster.Threads;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.swarm.CampaignOverrides;
@@ -168,6 +169,35 @@ public final class TableActions {
         if (isReplaced(table)) changeBack(table);
         subject.clients.mirror().setHistoryBreaking(false);
         return hasWorked;
+    }
+
+    /// Runs an action, which calls its argument for a complete change of the table: another
+    /// protocol or other shards, a split, another option, or one replica more. The change is taken
+    /// back afterwards.
+    public boolean afterChange(Predicate<Runnable> action) {
+        TableEntry table = subject.target();
+        subject.clients.mirror().setHistoryBreaking(true);
+        boolean hasWorked = action.test(() -> change(table));
+        if (isReplaced(table)) changeBack(table);
+        subject.clients.mirror().setHistoryBreaking(false);
+        return hasWorked;
+    }
+
+    private void change(TableEntry table) {
+        try {
+            switch (subject.isTour ? 3 : subject.random.below(6)) {
+                case 0 -> split();
+                case 1 -> alter();
+                case 2 -> {
+                    subject.hasChangedReplicas = true;
+                    subject.declareReplicas(
+                            Math.min(subject.kind.replicas() + 1, cluster.machines.all().size()));
+                }
+                default -> subject.alter(table.name(), otherPolicy(table));
+            }
+        } catch (Refusal refusal) {
+            threads.trace("cannot make that change: " + refusal.reason());
+        }
     }
 
     private boolean isReplaced(TableEntry table) {

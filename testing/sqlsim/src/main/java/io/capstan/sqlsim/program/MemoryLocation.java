@@ -4,6 +4,7 @@ import io.capstan.backup.store.BackupLocation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -38,6 +39,13 @@ public final class MemoryLocation implements BackupLocation {
     @Override
     public List<String> files(String folder) {
         return files.keySet().stream().filter(name -> name.startsWith(folder + "/")).toList();
+    }
+
+    @Override
+    public long sizeBytes(String folder) {
+        return files(folder).stream()
+                .mapToLong(name -> Objects.requireNonNull(files.get(name)).length)
+                .sum();
     }
 
     @Override

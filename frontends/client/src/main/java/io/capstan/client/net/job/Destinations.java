@@ -2,6 +2,7 @@ package io.capstan.client.net.job;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 
 /// The hosts and folders that a node's configuration allows to its jobs. Each method refuses with
 /// `CAP-1903`.
@@ -14,4 +15,7 @@ public interface Destinations {
 
     /// Returns the folder without links. It need not exist.
     Path requireFolder(Path folder);
+
+    /// Each allows all that lies below it.
+    List<Path> folders();
 }

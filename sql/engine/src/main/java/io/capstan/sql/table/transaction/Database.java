@@ -13,6 +13,7 @@ import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
@@ -95,6 +96,17 @@ public final class Database {
     public static void create(KvDatabase store, String name) {
         store.createKeyspace(
                 KeyspaceNames.ofDatabase(name), Collections.singletonMap("partitioning", "range"));
+    }
+
+    /// The main keyspace goes last, so that an interrupted drop can be repeated.
+    public static void drop(KvDatabase store, String name) {
+        String main = KeyspaceNames.ofDatabase(name);
+        store.keyspaces().stream()
+                .map(Keyspace::name)
+                .filter(keyspace -> keyspace.startsWith(main + "."))
+                .toList()
+                .forEach(store::dropKeyspace);
+        store.dropKeyspace(main);
     }
 
     public KvDatabase store() {

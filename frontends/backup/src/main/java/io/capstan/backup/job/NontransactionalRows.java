@@ -1,0 +1,21 @@
+package io.capstan.backup.job;
+
+import io.capstan.backup.log.Moment;
+
+/// What a restore in place does with the present rows of tables without transactions, which no log
+/// and no old version has.
+public enum NontransactionalRows {
+    /// For a backup, whose tables are all of its time.
+    REPLACE,
+
+    /// For a moment, which has them as of an earlier backup. A table stays as it is, unless the
+    /// saved rows only add to it.
+    KEEP_NEWER,
+
+    /// For a backup of the past, which has only a copy of their present.
+    KEEP;
+
+    public static NontransactionalRows defaultFor(Moment source) {
+        return source.isFromLog() ? KEEP_NEWER : REPLACE;
+    }
+}

@@ -1,0 +1,21 @@
+package io.capstan.backup.log;
+
+import io.capstan.backup.format.SavedTable;
+import io.capstan.core.id.TableId;
+import io.capstan.sql.layout.StoredCatalog;
+import java.util.Optional;
+
+/// What [MomentTables] must know of the tables with transactions at its time. A restore finds it in
+/// the log, and a running schedule in the cluster.
+interface MomentRows {
+    /// With the number of its rows, or 1 if that is unknown. Empty if there is a [#problem].
+    Optional<SavedTable> table(TableId id);
+
+    String problem(TableId id);
+
+    /// For the main table of a SQL database.
+    StoredCatalog catalog(TableId id, SavedTable table);
+
+    /// For a database of Redis: whether a restore has closed it.
+    boolean isClosed(TableId id, SavedTable table);
+}
