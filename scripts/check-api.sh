@@ -11,7 +11,7 @@ cd "$root"
 . scripts/check/compile.sh
 . scripts/temporary.sh
 
-releases='ec40080 2f89bec3'
+releases='ec40080 2f89bec3 46a478436'
 work=$(temporary_folder)
 trap 'rm -rf "$work"' EXIT
 passed=0 failed=0

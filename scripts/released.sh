@@ -8,6 +8,8 @@ second_release=ec40080
 
 # The release that brought the gateways, at cluster version 13.
 third_release=2f89bec3
+# Release 0.4, at cluster version 14.
+fourth_release=46a478436
 
 # Prints the `capstan` command of a release; fails where the history does not reach back to it.
 # RELEASE_<COMMIT> may name a checkout that is built already.

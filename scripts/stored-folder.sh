@@ -20,6 +20,7 @@ gateways() { python3 -B "$root/scripts/live/gateways/stored.py" "$1" "$work/n1.o
 
 founders=1
 ! has_gateways || with_gateways='dynamodb cql etcd'
+! "$capstan" start --help | grep -q -e --redis || with_gateways+=' redis'
 begin_cluster
 create() { "$capstan" table create "$@" --replicas 1 --server "$servers" >/dev/null; }
 create orders

@@ -5,6 +5,7 @@
 import base64
 import http.client
 import json
+import socket
 import sys
 from pathlib import Path
 
@@ -37,7 +38,25 @@ def cql(text):
     return ["cql", "QUERY", text, session.call(native.QUERY, native.value(text.encode()) + b"\0\1\0").data.hex()]
 
 
+def redis(command):
+    host, port = ready["redis"].split(":")
+    with socket.create_connection((host, int(port)), timeout=60) as connection:
+        connection.sendall(f"{command}\r\nQUIT\r\n".encode())
+        answer = connection.makefile("rb").read().decode()
+    assert not answer.startswith("-"), answer
+    return ["redis", "COMMAND", command, answer.replace("\r\n", " ").strip()]
+
+
+# A key of each type: the command that writes it, and one that reads it.
+REDIS_KEYS = {} if "redis" not in ready else {
+    "SET season spring": "GET season", "SET lease long PXAT 9000000000000": "PEXPIRETIME lease",
+    "RPUSH chores dig sow": "LRANGE chores 0 -1", "HSET leek bed 4": "HGETALL leek", "SADD tools rake": "SMEMBERS tools",
+    "ZADD heights 1.5 bean 0.3 kale": "ZRANGE heights 0 -1 WITHSCORES", "XADD rain 7-1 litres 3": "XRANGE rain - +"}
+
+
 def write():
+    for command in REDIS_KEYS:
+        redis(command)
     dynamodb("CreateTable", BillingMode="PAY_PER_REQUEST", KeySchema=[{"AttributeName": "name", "KeyType": "HASH"}],
              AttributeDefinitions=[{"AttributeName": "name", "AttributeType": "S"}, {"AttributeName": "bed", "AttributeType": "N"}],
              StreamSpecification={"StreamEnabled": True, "StreamViewType": "NEW_IMAGE"},
@@ -60,7 +79,7 @@ def write():
 def read():
     for line in (dynamodb("Scan"), dynamodb("Scan", IndexName="beds"),
                  cql("SELECT * FROM garden.plants"), cql("SELECT name FROM garden.plants WHERE bed = 4"), cql("SELECT * FROM garden.beds"),
-                 etcd("range", key=b"a", range_end=b"z"), etcd("range", key=b"kale", revision=4)):
+                 etcd("range", key=b"a", range_end=b"z"), etcd("range", key=b"kale", revision=4), *map(redis, REDIS_KEYS.values())):
         print(*line, sep="\t")
 
 

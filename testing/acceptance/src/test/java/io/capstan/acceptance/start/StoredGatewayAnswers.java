@@ -52,7 +52,7 @@ final class StoredGatewayAnswers {
         String origin = "http://" + Addresses.print(port);
         return switch (kind) {
             case CQL -> query(port, request);
-            case REDIS -> throw new AssertionError("no release has recorded answers of Redis");
+            case REDIS -> command(port, request);
             case ETCD ->
                     post(
                             HttpRequest.newBuilder(URI.create(origin + "/v3/kv/" + operation)),
@@ -63,6 +63,15 @@ final class StoredGatewayAnswers {
                                     .header("X-Amz-Target", "DynamoDB_20120810." + operation),
                             request);
         };
+    }
+
+    private static String command(InetSocketAddress port, String words) throws IOException {
+        try (Socket socket = new Socket(port.getAddress(), port.getPort())) {
+            socket.getOutputStream().write((words + "\r\nQUIT\r\n").getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8)
+                    .replace("\r\n", " ")
+                    .strip();
+        }
     }
 
     private static String post(HttpRequest.Builder request, String body) {
