@@ -97,6 +97,7 @@
     <hibernate.version>7.1.0.Final</hibernate.version>
     <jmh.version>1.37</jmh.version>
     <japicmp.version>0.24.2</japicmp.version>
+    <fray.version>0.9.2</fray.version>
   </properties>
 
   <dependencyManagement>

@@ -23,6 +23,7 @@ deep_stages() {
     cat <<'END'
 package scripts/check-package.sh
 api scripts/check-api.sh
+races scripts/check-races.sh
 survival scripts/survive.sh 100000
 process-tests thoroughly process_tests
 server-tests thoroughly server_tests
