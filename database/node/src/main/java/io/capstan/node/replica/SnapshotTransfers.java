@@ -69,6 +69,10 @@ public final class SnapshotTransfers {
     private final SortedMap<ShardId, Runnable> awaitingStore = new TreeMap<>();
     private final SortedMap<ShardId, IncomingSnapshot> incoming = new TreeMap<>();
     private final SortedSet<ShardId> scheduleCleanup = new TreeSet<>();
+
+    /// Their marks for deletion may be in the next batch, which the store does not show yet.
+    private final SortedSet<ShardId> justScheduled = new TreeSet<>();
+
     private long nowNanos;
     private long cleanupAtNanos = Long.MAX_VALUE;
 
@@ -107,6 +111,7 @@ public final class SnapshotTransfers {
     /// Rows of a replaced state may have to be deleted.
     void scheduleCleanup(ShardId shard) {
         scheduleCleanup.add(shard);
+        justScheduled.add(shard);
         if (cleanupAtNanos == Long.MAX_VALUE) cleanupAtNanos = nowNanos + CLEANUP_PAUSE_NANOS;
     }
 
@@ -205,6 +210,7 @@ public final class SnapshotTransfers {
         if (!incoming.isEmpty()) installWaiting(ends);
         if (!awaitingStore.isEmpty()) reportStored();
         if (nanos >= cleanupAtNanos) deleteReplaced(nanos);
+        justScheduled.clear();
     }
 
     private void installWaiting(Listener ends) {
@@ -235,8 +241,9 @@ public final class SnapshotTransfers {
     }
 
     private void deleteReplaced(long nanos) {
-        scheduleCleanup.removeIf(
-                shard -> !StateGenerations.deleteObsolete(kv.latest(), shard, store.nextBatch()));
+        scheduleCleanup.removeIf(shard ->
+                !justScheduled.contains(shard)
+                        && !StateGenerations.deleteObsolete(kv.latest(), shard, store.nextBatch()));
         cleanupAtNanos = scheduleCleanup.isEmpty() ? Long.MAX_VALUE : nanos + CLEANUP_PAUSE_NANOS;
     }
 

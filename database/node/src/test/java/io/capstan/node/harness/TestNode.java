@@ -75,6 +75,7 @@ public final class TestNode implements HostObserver {
     public String address;
 
     public StartOptions startOptions = StartOptions.DEFAULT;
+    public Runnable afterTurn = () -> {};
     public Loops loops = Loops.ONE;
     public Locality locality = Locality.NONE;
 
@@ -259,6 +260,7 @@ public final class TestNode implements HostObserver {
         while (host.hasWork() || host.nextTimerNanos() <= cluster.monotonicNanos()) {
             int before = answeredRequests.size();
             host.turn();
+            afterTurn.run();
             mostAnswersInTurn = Math.max(mostAnswersInTurn, answeredRequests.size() - before);
         }
         if (syncing)
