@@ -380,6 +380,9 @@ public final class BackupActions {
                                             + job.warnings());
                             job.run(Optional.of(() -> files), isFirst ? undos::add : _ -> {});
                         }));
+        if (attempts.stream()
+                .flatMap(job -> job.warnings().stream())
+                .anyMatch(text -> text.contains("created anew"))) clients.mirror().tableIsNew();
         return undos;
     }
 
