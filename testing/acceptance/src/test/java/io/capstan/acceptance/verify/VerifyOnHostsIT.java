@@ -53,8 +53,7 @@ class VerifyOnHostsIT {
     @Test
     void aSingleNodeKeepsItsTransfersThroughAPowerCut(ProcessCluster cluster) {
         assertThat(cluster.capstan(ONE_NODE.split(" ")).output())
-                .contains(
-                        "valid: ", "power-cut all: without service: n1 ", "none was found missing");
+                .contains("valid: ", "power-cut all: without service: n1 ", "none is missing");
     }
 
     @Test

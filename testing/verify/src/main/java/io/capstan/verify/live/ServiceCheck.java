@@ -72,8 +72,10 @@ final class ServiceCheck {
         List<Future<?>> work = new ArrayList<>();
         for (TransferClient client : clients)
             work.add(workers.submit(FaultRun.callable(() -> client.work(over))));
+        boolean wereReadAgain;
         try {
-            if (playAll(ended))
+            wereReadAgain = playAll(ended);
+            if (wereReadAgain)
                 ledger.imbalance()
                         .ifPresent(
                                 sum -> losses.add("the balances add up to " + sum + ", not to 0"));
@@ -89,7 +91,7 @@ final class ServiceCheck {
         notes.add(
                 commits
                         + " SQL transfers over several shards were acknowledged"
-                        + (losses.isEmpty() ? ", and none was found missing" : ""));
+                        + (wereReadAgain && losses.isEmpty() ? ", and none is missing" : ""));
     }
 
     /// False if the cluster stopped serving for good.
