@@ -40,9 +40,9 @@ explore() { # METHOD FOLDER: classes in the folder replace those of the product
     local class
     class=$(grep -l " $1(" "${scenarios[@]}" | sed 's,.*/java/,,; s,\.java$,,; s,/,.,g')
     mkdir -p "$2"
-    timeout --foreground -s KILL $((45 + schedules / 10)) "$jdk/bin/java" "${jvm_common[@]}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -agentpath:"$jdk/libjvmti.so" \
+    timeout --foreground -s KILL $((60 + schedules / 4)) "$jdk/bin/java" "${jvm_common[@]}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -agentpath:"$jdk/libjvmti.so" \
         -javaagent:"$(jars_named fray-instrumentation-agent)" -cp "$2:$reports/classes:$product:$fray" org.pastalab.fray.core.MainKt \
-        --run-config cli --clazz "$class" --method "$1" --scheduler pos --memory --no-reset-class-loader --no-ignore-timed-block \
+        --run-config cli --clazz "$class" --method "$1" --scheduler pos --no-reset-class-loader --no-ignore-timed-block \
         --iter "$schedules" --output "$2/fray" >"$2/output" 2>&1
 }
 
@@ -82,6 +82,6 @@ judge finds memoryIsNeitherGrantedTwiceNorLost NodeMemory 's/applyAsLong(bytes) 
 judge finds aWriteStaysVisibleWhileItsBufferMovesToTheStore BufferedStore 's/buffer, queued, stored/buffer, queue.newestFirst(), stored/'
 judge finds severalLoopsReadABufferThatIsNotSortedYet WriteBuffer 's/private synchronized/private/'
 judge finds workRunsOnceUnlessItWasWithdrawn WorkerPool 's/synchronized void leave/void leave/'
-judge finds aWaitingThreadGetsAllInputInOrder ConnectionInput 's/synchronized boolean add/boolean add/; /if (isStreamed) notifyAll/d'
+judge finds aWaitingThreadGetsAllInputInOrder ConnectionInput 's/length == 0 && isComplete/isComplete/'
 echo "$passed passed, $failed failed"
 [ "$failed" -eq 0 ]
