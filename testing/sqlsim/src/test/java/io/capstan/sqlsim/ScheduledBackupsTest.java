@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -210,6 +211,37 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
 
     private Moment at(HybridTime time) {
         return Moment.open(files, new MemoryLocation(), time, TableSelection.ALL, Optional.empty());
+    }
+
+    @Test
+    void aFullBackupThatHangsSaysSo() {
+        var hangs = new AtomicBoolean();
+        refused =
+                _ -> {
+                    while (hangs.get())
+                        sql.process().client().runtime().sleep(Duration.ofSeconds(1));
+                    return false;
+                };
+        schedule =
+                new BackupSchedule(
+                        "/backups",
+                        Duration.ofSeconds(20),
+                        Duration.ZERO,
+                        DAY,
+                        false,
+                        DAY,
+                        true,
+                        0,
+                        0);
+        call(JobCall.Action.ALTER);
+        hangs.set(true);
+        pass(50);
+        assertThat(job().problem()).doesNotContain("stands still");
+        pass(40);
+        assertThat(job().problem()).startsWith("the full backup stands still");
+        hangs.set(false);
+        pass(5);
+        assertThat(job().problem()).doesNotContain("stands still");
     }
 
     @Test

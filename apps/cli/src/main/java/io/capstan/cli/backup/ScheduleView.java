@@ -4,15 +4,18 @@ import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.log.Moment;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.job.StandingJobs;
 import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.catalog.BackupState;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.Standstills;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.json.JsonObject;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +26,8 @@ public record ScheduleView(
         BackupSchedule schedule,
         BackupState state,
         HybridTime now,
-        boolean hasNontransactionalTables) {
+        boolean hasNontransactionalTables,
+        Optional<Instant> stalledSince) {
     static List<ScheduleView> all(CapstanClient client) {
         return new StandingJobs(client)
                 .list(BackupSchedule.KIND).stream()
@@ -37,7 +41,8 @@ public record ScheduleView(
                                                 .anyMatch(table ->
                                                         !table.id().equals(TableId.SYSTEM)
                                                                 && !table.policy()
-                                                                        .has(Trait.TRANSACTIONS))))
+                                                                        .has(Trait.TRANSACTIONS)),
+                                        new ClusterJobs(client).standstills().ofJob(each.jobId())))
                         .toList();
     }
 
@@ -81,7 +86,9 @@ public record ScheduleView(
     private String summary() {
         return "backup "
                 + status.job().name()
-                + (status.isPaused() ? " (paused): " : ": ")
+                + (status.isPaused()
+                        ? " (paused): "
+                        : stalledSince.isPresent() ? " (stalled): " : ": ")
                 + restorable()
                         .map(time -> "restorable up to " + withAge(time))
                         .orElse("nothing can be restored yet")
@@ -133,8 +140,12 @@ public record ScheduleView(
                                             + (state.running().isEmpty()
                                                     ? Moment.text(time)
                                                     : "is running")));
-        if (!status.job().detail().isEmpty()) lines.add("  problem      " + status.job().detail());
+        if (!problem().isEmpty()) lines.add("  problem      " + problem());
         return lines;
+    }
+
+    private String problem() {
+        return Standstills.describe(status.job().detail(), stalledSince);
     }
 
     String json() {
@@ -161,6 +172,6 @@ public record ScheduleView(
                                 .put("writers", state.writers()));
         nontransactional()
                 .ifPresent(time -> object.put("nontransactional_age_seconds", ageSeconds(time)));
-        return object.put("problem", status.job().detail()).toString();
+        return object.put("problem", problem()).toString();
     }
 }

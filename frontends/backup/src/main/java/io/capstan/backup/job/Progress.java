@@ -14,6 +14,7 @@ public final class Progress {
     private final long nanosPerRow;
     private final Consumer<String> notices;
     private final AtomicLong done = new AtomicLong();
+    private final AtomicLong allRows = new AtomicLong();
     private volatile String step = "starting";
     private volatile String unit = "";
     private long dueNanos = System.nanoTime();
@@ -27,6 +28,11 @@ public final class Progress {
     public String text() {
         if (unit.isEmpty()) return step;
         return String.format(Locale.ROOT, "%s: %,d %s", step, done.get(), unit);
+    }
+
+    /// The rows that it has handled in all its steps.
+    public long rows() {
+        return allRows.get();
     }
 
     void begin(String newStep, String newUnit) {
@@ -45,6 +51,7 @@ public final class Progress {
 
     /// Waits until the rate allows one more row.
     void throttle() {
+        allRows.incrementAndGet();
         if (nanosPerRow == 0) return;
         dueNanos = Math.max(dueNanos, System.nanoTime() - MAX_BURST_NANOS) + nanosPerRow;
         while (dueNanos > System.nanoTime()) LockSupport.parkNanos(dueNanos - System.nanoTime());

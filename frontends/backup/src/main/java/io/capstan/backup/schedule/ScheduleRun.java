@@ -6,6 +6,7 @@ import io.capstan.backup.format.DamagedFileException;
 import io.capstan.backup.format.MissingKeyException;
 import io.capstan.backup.format.Segment;
 import io.capstan.backup.job.PartWriter;
+import io.capstan.backup.job.Progress;
 import io.capstan.backup.log.LogRecorder;
 import io.capstan.backup.log.UnsavedTables;
 import io.capstan.client.net.CapstanException;
@@ -14,22 +15,25 @@ import io.capstan.client.net.job.JobRun;
 import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.catalog.BackupState;
 import io.capstan.core.catalog.StandingJob;
+import io.capstan.core.catalog.Standstills;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a schedule. Its thread records the log and saves the checkpoints; a second one takes
-/// the full backups, and a third the supplements. A failure of one does not interrupt the others.
+/// One run of a schedule. Its thread records the log and saves the checkpoints; others take the
+/// full backups and the supplements, and check whose the target is. One that hangs does not hold up
+/// the rest.
 ///
 /// Invariant: a checkpoint names only a moment that the target has, and holds the versions that the
 /// target's last segment needs.
 final class ScheduleRun {
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final long OWNER_CHECK_NANOS = 10_000_000_000L;
+    private static final Duration OWNER_CHECK_PAUSE = Duration.ofSeconds(9);
 
     /// So long the first backup waits for the log, which can continue only a backup from after its
     /// start.
@@ -42,6 +46,10 @@ final class ScheduleRun {
     private final ChangeLog log;
     private final FullBackups backups;
     private final Supplements supplements;
+    private final Progress ofBackups;
+    private final AtomicLong backupCalls = new AtomicLong();
+    private long backupProgress;
+    private long backupProgressNanos;
     private StandingJob.Hold hold;
     private @Nullable LogRecorder recorder;
     private volatile Optional<Segment> last = Optional.empty();
@@ -54,12 +62,34 @@ final class ScheduleRun {
         this.owner = owner;
         schedule = BackupSchedule.of(run.job());
         hold = run.job().checkpoint().hold();
-        PartWriter writer = ScheduledBackups.writer(node, run.job(), owner.target(), this::check);
-        log = new ChangeLog(writer.target());
-        backups = new FullBackups(run.job(), writer);
-        supplements =
-                new Supplements(
-                        ScheduledBackups.writer(node, run.job(), owner.target(), this::check));
+        PartWriter others = ScheduledBackups.writer(node, run.job(), owner.target(), this::check);
+        log = new ChangeLog(others.target());
+        supplements = new Supplements(others);
+        PartWriter full =
+                ScheduledBackups.writer(node, run.job(), owner.target(), this::countBackupCall);
+        backups = new FullBackups(run.job(), full);
+        ofBackups = full.progress();
+        backupProgressNanos = node.client().runtime().monotonicNanos();
+    }
+
+    private void countBackupCall() {
+        check();
+        backupCalls.incrementAndGet();
+    }
+
+    /// The checkpoint has no place for the progress of a full backup, and the log would move it
+    /// anyway.
+    private String problemOfBackups() {
+        long nowNanos = node.client().runtime().monotonicNanos();
+        long progress = backupCalls.get() + ofBackups.rows();
+        if (progress != backupProgress) backupProgressNanos = nowNanos;
+        backupProgress = progress;
+        return nowNanos - backupProgressNanos < Standstills.LIMIT.toNanos()
+                ? backups.problem()
+                : "the full backup stands still; check that "
+                        + node.name()
+                        + " can write to "
+                        + schedule.target();
     }
 
     private void check() {
@@ -74,23 +104,27 @@ final class ScheduleRun {
         node.threads().execute(() -> repeat(() -> takeBackup(startNanos)));
         if (schedule.isContinuous())
             node.threads().execute(() -> repeat(() -> supplements.step(unsaved)));
+        node.threads().execute(() -> repeat(this::checkOwners));
         try {
-            while (true) {
-                long untilNanos = node.client().runtime().monotonicNanos() + OWNER_CHECK_NANOS;
-                while (node.client().runtime().monotonicNanos() < untilNanos) step();
-                ScheduledBackups.requireOwnersRights(node, run.job());
-                owner.require(node.name());
-            }
+            while (true) step();
         } finally {
             ending = new JobRun.Stopped();
         }
     }
 
     private void takeBackup(long startNanos) {
+        countBackupCall();
         if (last.isPresent()
                 || !schedule.isContinuous()
                 || node.client().runtime().monotonicNanos() - startNanos > LOG_START_NANOS)
             backups.step(last, unsaved);
+    }
+
+    private void checkOwners() {
+        run.sleep(OWNER_CHECK_PAUSE);
+        check();
+        ScheduledBackups.requireOwnersRights(node, run.job());
+        owner.require(node.name());
     }
 
     private void repeat(Runnable step) {
@@ -114,7 +148,7 @@ final class ScheduleRun {
                 Stream.of(
                                 schedule.isContinuous() ? record().orElse("") : "",
                                 supplements.problem(),
-                                backups.problem())
+                                problemOfBackups())
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; "));
         BackupState state = backups.state();
