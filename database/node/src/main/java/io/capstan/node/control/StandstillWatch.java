@@ -58,7 +58,7 @@ final class StandstillWatch {
         if (nowNanos < nextCheckNanos || catalog.clusterVersion() < Feature.STANDSTILLS.since())
             return;
         nextCheckNanos = nowNanos + INTERVAL_NANOS;
-        SortedMap<Bytes, List<?>> active = progressOfActiveJobs(steps);
+        SortedMap<Bytes, List<?>> active = progressOfActiveJobs(steps, turn.now().hybrid());
         seen.keySet().retainAll(active.keySet());
         active.forEach((key, progress) -> {
             Seen before = seen.get(key);
@@ -84,11 +84,11 @@ final class StandstillWatch {
     }
 
     /// Values that change whenever a job gets on, and not when it only tries again.
-    private SortedMap<Bytes, List<?>> progressOfActiveJobs(JobSteps steps) {
+    private SortedMap<Bytes, List<?>> progressOfActiveJobs(JobSteps steps, HybridTime now) {
         SortedMap<Bytes, List<?>> all = new TreeMap<>();
         for (Job job : Jobs.unfinished(catalog))
             if (job.state() != Job.State.PAUSED)
-                progress(job, steps).ifPresent(its -> all.put(Standstills.keyOfJob(job.id()), its));
+                progress(job, steps, now).ifPresent(its -> all.put(Standstills.keyOfJob(job.id()), its));
         for (JobEntry removal : catalog.jobs())
             if (removal.isRunning() && !NodeStates.isPaused(catalog, removal))
                 all.put(
@@ -101,14 +101,14 @@ final class StandstillWatch {
         return all;
     }
 
-    private Optional<List<?>> progress(Job job, JobSteps steps) {
+    private Optional<List<?>> progress(Job job, JobSteps steps, HybridTime now) {
         if (!LeasedKind.isStanding(job))
             return Optional.of(
                     List.of(job.state(), job.step(), job.done(), steps.progressWithinStep(job)));
         return catalog.jobRows().standing().stream()
-                .filter(standing -> standing.isListedAs(job) && standing.hasWork())
+                .filter(standing -> standing.isListedAs(job) )
                 .findFirst()
-                .map(standing -> List.of(standing.checkpoint()));
+                .flatMap(standing -> standing.progress(now)).map(value -> List.of(value));
     }
 
     private long resizedShards(PolicyChange change) {

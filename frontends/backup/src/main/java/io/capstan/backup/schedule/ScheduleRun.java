@@ -84,12 +84,9 @@ final class ScheduleRun {
         long progress = backupCalls.get() + ofBackups.rows();
         if (progress != backupProgress) backupProgressNanos = nowNanos;
         backupProgress = progress;
-        return nowNanos - backupProgressNanos < Standstills.LIMIT.toNanos()
-                ? backups.problem()
-                : "the full backup stands still; check that "
-                        + node.name()
-                        + " can write to "
-                        + schedule.target();
+        if (nowNanos - backupProgressNanos >= Standstills.LIMIT.toNanos())
+return "the full backup stands still; check that " + node.name() + " can write to " + schedule.target();
+return backups.state().running().isEmpty() ? backups.problem() : "";
     }
 
     private void check() {

@@ -1,5 +1,6 @@
 package io.capstan.client.net;
 
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import java.time.Duration;
@@ -7,7 +8,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Closes a connection on which no byte arrives for a while after a write. An idle one stays open.
+/// Closes a connection on which no byte arrives for a while after a write. An idle one stays open,
+/// and so does one whose upload is still getting on.
 final class SilenceLimit extends ChannelDuplexHandler {
     /// Counting checks keeps the clock off the path of requests, and forgives a pause of the
     /// client.
@@ -17,6 +19,11 @@ final class SilenceLimit extends ChannelDuplexHandler {
     private @Nullable Future<?> nextCheck;
     private boolean awaitsAnswer;
     private int silentChecks;
+
+/// The first unsent message at the last check, and how much of it was sent.
+private int unsentIdentity;
+
+private long sentBytes;
 
     SilenceLimit(Duration limit) {
         this.limit = limit;
@@ -53,11 +60,23 @@ final class SilenceLimit extends ChannelDuplexHandler {
 
     private void check(ChannelHandlerContext context) {
         nextCheck = null;
-        if (!awaitsAnswer) return;
+        boolean uploads = backlogHasMoved(context.channel().unsafe().outboundBuffer());
+if (!awaitsAnswer) return;
+if (uploads) silentChecks = 0;
         if (++silentChecks < CHECKS) {
             scheduleCheck(context);
         } else {
             var unused = context.close();
         }
     }
+
+/// A socket without a backlog takes bytes even if its peer is gone, so that proves nothing.
+private boolean backlogHasMoved(@Nullable ChannelOutboundBuffer backlog) {
+if (backlog == null) return false;
+int identity = System.identityHashCode(backlog.current());
+boolean hasMoved = unsentIdentity != 0 && (identity != unsentIdentity || backlog.currentProgress() != sentBytes);
+unsentIdentity = identity;
+sentBytes = backlog.currentProgress();
+return hasMoved;
+}
 }

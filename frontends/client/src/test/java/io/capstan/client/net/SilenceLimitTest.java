@@ -1,5 +1,6 @@
 package io.capstan.client.net;
 
+import io.netty.channel.ChannelOutboundBuffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -38,4 +39,23 @@ class SilenceLimitTest {
         pass(60);
         assertThat(channel.isOpen()).isTrue();
     }
+
+@Test
+void anUploadMayTakeLongWhileItGetsOn() {
+var slow = new EmbeddedChannel(new SilenceLimit(Duration.ofSeconds(6))) {
+@Override
+protected void doWrite(ChannelOutboundBuffer backlog) {}
+};
+slow.freezeTime();
+var unused = slow.writeAndFlush("a large request");
+for (int second = 0; second < 30; second++) {
+if (second < 20) {
+assertThat(slow.isOpen()).isTrue();
+slow.unsafe().outboundBuffer().progress(1);
+}
+slow.advanceTimeBy(1, TimeUnit.SECONDS);
+slow.runPendingTasks();
+}
+assertThat(slow.isOpen()).isFalse();
+}
 }
