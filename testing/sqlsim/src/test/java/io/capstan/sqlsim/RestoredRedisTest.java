@@ -12,6 +12,7 @@ import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
+import io.capstan.backup.job.Undo;
 import io.capstan.backup.job.VerificationResult;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
@@ -26,6 +27,7 @@ import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.node.Protocols;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -157,6 +159,35 @@ class RestoredRedisTest extends SimulatedSqlCases {
             assertThat(client.tables()).isEqualTo(before);
             assertThat(List.of(read("redis.1", KEY), read("redis.2", KEY)))
                     .containsOnly(Optional.empty());
+        });
+    }
+
+    @Test
+    void theUndosHaveEveryAcknowledgedWriteAndWhatHasNoneStays() {
+        with(() -> {
+            write(create("redis.0"), SAVED);
+            List<SavedTable> backup = backUp();
+            write(create("redis.1", IN_MEMORY), LATER);
+            create("redis.2");
+            List<Undo> undos = new ArrayList<>();
+            prepare(backup, true)
+                    .run(
+                            Optional.of(() -> files),
+                            undo -> {
+                                if (undos.isEmpty())
+                                    List.of("redis.0", "redis.2")
+                                            .forEach(name -> write(client.table(name), LATER));
+                                undos.add(undo);
+                            });
+            assertThat(read("redis.0", KEY)).contains(SAVED);
+            assertThat(read("redis.1", KEY)).contains(LATER);
+            undos.forEach(undo -> prepare(((Undo.FromBackup) undo).backup().tables(), true).run());
+            assertThat(
+                            List.of(
+                                    read("redis.0", KEY),
+                                    read("redis.0", LoadingMark.KEY),
+                                    read("redis.2", KEY)))
+                    .containsOnly(Optional.of(LATER));
         });
     }
 

@@ -53,6 +53,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// An encrypted, continuous schedule, whose target allows neither overwrites nor deletions.
 @Tag("slow")
@@ -172,7 +174,8 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
                         true,
                         false,
                         Protocols.REGISTRY,
-                        NontransactionalRows.defaultFor(moment));
+                        NontransactionalRows.defaultFor(moment),
+                        moment.manifest().time());
         return on(
                 sql.process(),
                 () -> {
@@ -388,6 +391,36 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
         assertThat(job.changes().rows()).isOne();
         assertThat(run(sql, "SELECT n FROM baskets, stock ORDER BY n")).containsExactly(1L, 2L, 3L);
         assertThat(run(sql, "SELECT nextval('baskets_id_seq')").getFirst()).isGreaterThan(900_001);
+    }
+
+    @Test
+    void aMomentInPlaceBringsBackNoRowThatWasDeletedBeforeIt() {
+        createBaskets();
+        pass(30);
+        run(sql, "DELETE FROM baskets");
+        pass(6);
+        assertThat(restore(restoreShown(), "capstan").keptTables()).hasSize(1);
+        assertThat(run(sql, "SELECT n FROM baskets")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ALTER TYPE state ADD VALUE 'paid'",
+                "ALTER TABLE bills DROP n",
+                "ALTER TABLE bills DROP CONSTRAINT positive"
+            })
+    void rowsDoNotStayUnderADefinitionThatMayNotFitThem(String change) {
+        run(
+                sql,
+                "CREATE TYPE state AS ENUM ('open')",
+                "CREATE DOMAIN states AS state[]",
+                "CREATE TABLE bills (id int PRIMARY KEY CONSTRAINT positive CHECK (id > 0), s states, n int NOT NULL) WITH (replication = multi_primary, shards = 1)");
+        pass(12);
+        Moment moment = restoreShown();
+        run(sql, change);
+        assertThatThrownBy(() -> restore(moment, "capstan"))
+                .hasStackTraceContaining("--nontransactional replace");
     }
 
     @Test

@@ -210,7 +210,8 @@ final class RestoreCommand implements Callable<Integer> {
                                         choice.equals("keep")
                                                 ? NontransactionalRows.KEEP
                                                 : NontransactionalRows.REPLACE)
-                                .orElse(NontransactionalRows.defaultFor(source.moment())));
+                                .orElse(NontransactionalRows.defaultFor(source.moment())),
+                        backup.time());
         Progress progress = rate.progress(terminal);
         RestoreJob job =
                 RateOption.showing(

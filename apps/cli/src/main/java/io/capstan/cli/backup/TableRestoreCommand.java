@@ -2,6 +2,7 @@ package io.capstan.cli.backup;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.cluster.UndoHolds;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.NontransactionalRows;
@@ -15,10 +16,10 @@ import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.client.net.Transaction;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.time.HybridTime;
 import io.capstan.node.Protocols;
 import io.capstan.server.port.IoErrorText;
 import java.io.IOException;
@@ -148,7 +149,8 @@ public final class TableRestoreCommand implements Callable<Integer> {
                 newName.isEmpty(),
                 skipPlacement,
                 Protocols.REGISTRY,
-                NontransactionalRows.KEEP);
+                NontransactionalRows.KEEP,
+                HybridTime.ofMillis(at.toEpochMilli()));
     }
 
     private void requireRestorable(CapstanClient client) {
@@ -169,23 +171,17 @@ public final class TableRestoreCommand implements Callable<Integer> {
                         "table %s has replication=%s and keeps no old versions; restore a"
                                 + " backup",
                         name, table.policy().replication());
-            requireWithinVersionAge(client, table.policy().versionAge());
+            requireWithinVersionAge(
+                    new UndoHolds(client).oldest(table), table.policy().versionAge());
         }
     }
 
-    /// Older versions may still be there, but only by chance.
-    private void requireWithinVersionAge(CapstanClient client, Duration versionAge) {
-        try (Transaction empty = client.begin()) {
-            Instant oldest = Instant.ofEpochMilli(empty.id().startMillis()).minus(versionAge);
-            if (at.isBefore(oldest))
-                throw new BackupException(
-                        "%s is beyond the version_age=%s of %s, so nothing was changed; name a time"
-                                + " after %s, or restore a backup",
-                        at.truncatedTo(ChronoUnit.MILLIS),
-                        Durations.format(versionAge),
-                        name,
-                        oldest);
-        }
+    private void requireWithinVersionAge(Instant oldest, Duration versionAge) {
+        if (at.isBefore(oldest))
+            throw new BackupException(
+                    "%s is beyond the version_age=%s of %s, so nothing was changed; name a time"
+                            + " after %s, or restore a backup",
+                    at.truncatedTo(ChronoUnit.MILLIS), Durations.format(versionAge), name, oldest);
     }
 
     /// Not throttled, because the versions are about to expire.

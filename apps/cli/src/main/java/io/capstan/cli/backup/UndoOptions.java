@@ -16,8 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /// Where a restore in place saves the rows that no old version will have, and the commands that it
 /// prints to undo itself.
@@ -26,11 +31,17 @@ final class UndoOptions {
             names = "--undo-to",
             paramLabel = "FOLDER",
             description =
-                    "Where rows without old versions are saved before they are replaced (default: the backup's target if it is writable, else a temporary folder).")
+                    "Save all present rows there first (default: only those without old versions, in the backup's target if it is writable, else in a temporary folder).")
     private @Nullable Path folder;
 
-    @Option(names = "--no-undo", description = "Replace such rows without saving them.")
+    @Option(
+            names = "--no-undo",
+            description =
+                    "Replace rows without saving or holding them, and empty Redis's databases in memory.")
     private boolean givesUp;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
 
     private String place = "";
 
@@ -49,12 +60,38 @@ final class UndoOptions {
                                                     new DirectoryLocation(
                                                             folder != null
                                                                     ? folder
-                                                                    : temporaryFolder())));
+                                                                    : temporaryFolder(terminal))));
                     place = chosen.toString();
                     return chosen;
                 };
-        return job.run(
-                Optional.of(open).filter(_ -> !givesUp), undo -> print(undo, access, terminal));
+        if (folder != null && givesUp)
+            throw new ParameterException(
+                    command.commandLine(), "--undo-to and --no-undo exclude each other");
+        if (folder != null) job.saveAllForUndo();
+        var onSignal =
+                new Thread(() -> {
+                    if (job.cancel()) terminal.err().println("interrupted; no row was changed");
+                });
+        Runtime.getRuntime().addShutdownHook(onSignal);
+        try {
+            return job.run(
+                    Optional.of(open).filter(_ -> !givesUp), undo -> print(undo, access, terminal));
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(onSignal);
+            } catch (IllegalStateException _) {
+                // It is running.
+            }
+        }
+    }
+
+    /// They are no part of the printed command, to which scripts add their own.
+    private String connectionOptions() {
+        return Stream.of("--server", "--certs", "--user", "--password-file")
+                .flatMap(name ->
+                        command.findOption(name).originalStringValues().stream()
+                                .map(value -> name + " " + BackupText.argument(value)))
+                .collect(Collectors.joining(" "));
     }
 
     private static boolean isWritable(BackupLocation target) {
@@ -66,10 +103,15 @@ final class UndoOptions {
         }
     }
 
-    private static Path temporaryFolder() {
+    private static Path temporaryFolder(Terminal terminal) {
         try {
             Path created = TemporaryFolders.create("undo");
             TemporaryFolders.keep(created);
+            terminal.err()
+                    .println(
+                            "warning: the rows for an undo go into the temporary folder "
+                                    + created
+                                    + "; keep it as long as you may need them, or use --undo-to");
             return created;
         } catch (IOException e) {
             throw new BackupException("cannot use the temporary folder: %s", IoErrorText.of(e));
@@ -100,5 +142,7 @@ final class UndoOptions {
             }
         }
         terminal.out().flush();
+        if (!connectionOptions().isEmpty())
+            terminal.err().println("note: add to that command: " + connectionOptions());
     }
 }

@@ -4,13 +4,18 @@ import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
+import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.program.LoadingMark;
 import io.capstan.kernel.program.RedisFlush;
+import java.util.List;
 import java.util.Optional;
 
 /// A database of Redis that a restore changes while its clients may be connected.
@@ -30,6 +35,38 @@ public record RedisDatabase(Table table) {
     /// It refuses all commands from now on, until its saved state is back.
     public void close() {
         table.put(LoadingMark.KEY, LoadingMark.VALUE);
+    }
+
+    /// The [#state] that the mark of a closed database has replaced.
+    public Optional<Bytes> stateBeforeClosing(CapstanClient client, TableEntry entry) {
+        HybridTime closed =
+                table.get(LoadingMark.KEY, ReadOptions.at(Consistency.LINEARIZABLE))
+                        .orElseThrow()
+                        .version();
+        SavedRow row =
+                new Snapshot(client, closed.previous())
+                        .read(entry, new KeyRange(LoadingMark.KEY, LoadingMark.KEY.prefixEnd()))
+                        .next();
+        return Optional.ofNullable(row)
+                .filter(found -> found.routingKey().equals(LoadingMark.KEY))
+                .map(found -> found.values().getFirst().bytes());
+    }
+
+    /// The rows of a closed database, with this state in place of the mark.
+    public static RowCursor reopened(RowCursor rows, Optional<Bytes> state) {
+        RowCursor kept =
+                rows.filter(row -> state.isPresent() || !row.routingKey().equals(LoadingMark.KEY));
+        return () -> {
+            SavedRow row = kept.next();
+            return row == null || !row.routingKey().equals(LoadingMark.KEY)
+                    ? row
+                    : new SavedRow(
+                            LoadingMark.KEY,
+                            List.of(
+                                    new SavedRow.Value(
+                                            state.orElseThrow(),
+                                            row.values().getFirst().expiry())));
+        };
     }
 
     /// False, and it stays open, if a command has changed it since it had this [#state].

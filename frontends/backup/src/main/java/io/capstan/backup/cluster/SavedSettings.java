@@ -75,7 +75,7 @@ public record SavedSettings(Map<String, String> values) {
             if (value.equals(other)) return;
             notices.accept(
                     other == null || replaces
-                            ? set(client, name, value)
+                            ? set(client, name, value) + (other == null ? "" : "; it was " + other)
                             : shown(name, other) + " stays; the backup has " + value);
         });
     }

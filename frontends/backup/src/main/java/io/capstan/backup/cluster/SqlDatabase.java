@@ -47,7 +47,7 @@ public final class SqlDatabase {
     private final CapstanClient client;
     private final Table main;
     private final WriteLease lease;
-    private Bytes mark = Bytes.EMPTY;
+    private volatile Bytes mark = Bytes.EMPTY;
 
     public SqlDatabase(CapstanClient client, String name) {
         this.client = client;

@@ -2,6 +2,7 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.PartialCatalog;
+import io.capstan.backup.cluster.RedisDatabase;
 import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.SavedUsers;
@@ -19,6 +20,7 @@ import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.HeldVersions;
+import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
@@ -65,6 +67,7 @@ public final class BackupJob {
     private final Map<String, Gap> leftOut = new TreeMap<>();
     private int pass;
     private boolean isForUndo;
+    private Map<String, Optional<Bytes>> statesOfClosed = Map.of();
     private @Nullable SharedBackup shared;
 
     public BackupJob(CapstanClient client, BackupLocation target, Progress progress) {
@@ -88,10 +91,22 @@ public final class BackupJob {
         return backup;
     }
 
-    /// Saves what a restore is about to overwrite.
-    Manifest runForUndo(TableSelection selection) {
+    /// Saves what a restore is about to overwrite. `closed` has the last states of the databases of
+    /// Redis that it has closed.
+    Manifest runForUndo(
+            TableSelection selection,
+            Optional<Manifest> since,
+            Map<String, Optional<Bytes>> closed) {
         isForUndo = true;
-        return run(selection, Optional.empty(), Optional.empty());
+        statesOfClosed = closed;
+        return run(selection, since, Optional.empty());
+    }
+
+    private RowCursor rowsOf(TableEntry table, Snapshot snapshot) {
+        RowCursor rows = snapshot.read(table);
+        return statesOfClosed.containsKey(table.name())
+                ? RedisDatabase.reopened(rows, statesOfClosed.get(table.name()))
+                : rows;
     }
 
     /// Takes a supplement: these tables without transactions, and the schemas that say what their
@@ -243,11 +258,11 @@ public final class BackupJob {
                     "saving " + table.name() + ", table " + (i + 1) + " of " + tables.size(),
                     "rows");
             try {
-                snapshot.requireWhole(table);
+                if (!statesOfClosed.containsKey(table.name())) snapshot.requireWhole(table);
                 if (done.containsKey(table.name())) continue;
                 saved.put(
                         table.name(),
-                        save(base(snapshot.describe(table)), snapshot.read(table), writer));
+                        save(base(snapshot.describe(table)), rowsOf(table, snapshot), writer));
             } catch (DamagedFileException e) {
                 throw new BackupException(
                         "%s; create a full backup, without --since", e.getMessage());

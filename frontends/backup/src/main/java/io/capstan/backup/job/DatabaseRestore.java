@@ -21,12 +21,18 @@ import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.StoredTableNames;
+import io.capstan.sql.schema.CatalogCodec;
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.NewFormats;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TablePartitions;
+import io.capstan.sql.schema.TypeDefinition;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +52,7 @@ final class DatabaseRestore {
     private final Set<String> keptTables = new TreeSet<>();
     private StoredCatalog saved;
     private StoredCatalog present;
-    private @Nullable SqlDatabase live;
+    private volatile @Nullable SqlDatabase live;
 
     /// `savedTables` are those of the backup, by their new names.
     DatabaseRestore(
@@ -105,10 +111,50 @@ final class DatabaseRestore {
                             && hasSameTypes(now, table)
                             && !hasOtherStorage(keyspace)
                             && isNewer.test(keyspace))) continue;
+            requireFittingRows(now, table);
             keptTables.add(keyspace);
             saved = saved.with(saved.catalog().with(withRowsOf(now, table)));
         }
         return keptTables;
+    }
+
+    /// The rows stay, but the definition goes back. A later label of an enum would lose its
+    /// meaning, and get that of the next one that is added.
+    private void requireFittingRows(TableDefinition now, TableDefinition old) {
+        boolean hasSameRules =
+                old.checks().stream()
+                                .allMatch(check ->
+                                        now.checks().stream()
+                                                .anyMatch(its -> its.oid() == check.oid()))
+                        && old.columns().stream()
+                                .filter(TableColumn::notNull)
+                                .allMatch(column ->
+                                        now.columns().stream()
+                                                .anyMatch(its ->
+                                                        its.number() == column.number()
+                                                                && its.notNull()));
+        if (hasSameRules && !dependsOnChangedType(old)) return;
+        throw new BackupException(
+                "table %s has no old versions, and its present rows may not fit the types and constraints that it had; nothing was changed. Restore under another name, or take a backup's rows with --nontransactional replace",
+                old.name());
+    }
+
+    private boolean dependsOnChangedType(TableDefinition table) {
+        Deque<CatalogEntry> open = new ArrayDeque<>();
+        for (TypeDefinition type : saved.catalog().objects(TypeDefinition.class))
+            if (!present.catalog()
+                    .entry(type.oid())
+                    .map(CatalogCodec::encode)
+                    .equals(Optional.of(CatalogCodec.encode(type)))) open.add(type);
+        Set<Integer> reached = new TreeSet<>();
+        while (!open.isEmpty()) {
+            CatalogEntry next = open.remove();
+            if (!reached.add(next.oid())) continue;
+            open.addAll(saved.catalog().usersOfRowType(next.oid()));
+            if (next instanceof TypeDefinition type)
+                open.addAll(saved.catalog().usersOfRowType(type.arrayOid()));
+        }
+        return reached.contains(table.oid());
     }
 
     /// A table of an unrelated database can have the same oid.

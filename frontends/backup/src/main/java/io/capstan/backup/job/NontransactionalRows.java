@@ -8,8 +8,8 @@ public enum NontransactionalRows {
     /// For a backup, whose tables are all of its time.
     REPLACE,
 
-    /// For a moment, which has them as of an earlier backup. A table stays as it is, unless the
-    /// saved rows only add to it.
+    /// For a moment, which has them as of an earlier backup. A table stays as it is, unless it is
+    /// younger than the moment, and the saved rows only add to it.
     KEEP_NEWER,
 
     /// For a backup of the past, which has only a copy of their present.

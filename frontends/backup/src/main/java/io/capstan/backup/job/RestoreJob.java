@@ -8,6 +8,7 @@ import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.TableWriter;
+import io.capstan.backup.cluster.UndoHolds;
 import io.capstan.backup.cluster.UndoPoint;
 import io.capstan.backup.format.SavedPlacement;
 import io.capstan.backup.format.SavedTable;
@@ -19,6 +20,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
@@ -42,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -86,6 +89,12 @@ public final class RestoreJob {
     private final Set<String> created = new TreeSet<>();
     private long writtenRows;
     private boolean isIncomplete;
+    private boolean givesUpUndo;
+    private boolean savesAllForUndo;
+    private boolean keepsEqualTable;
+
+    /// Whether it has begun to change rows, or was cancelled.
+    private final AtomicBoolean isDecided = new AtomicBoolean();
 
     private RestoreJob(
             CapstanClient client,
@@ -171,8 +180,22 @@ public final class RestoreJob {
                 || saved.omitsRows()
                 || options.savedPolicy(saved).has(Trait.TRANSACTIONS)
                 || TablePlan.obstacle(table, saved, options).isPresent()) return false;
-        return options.nontransactional() == NontransactionalRows.KEEP
-                || !difference(name).onlyLacksSome();
+        if (options.nontransactional() == NontransactionalRows.KEEP) return true;
+        RowDifference difference = difference(name);
+        boolean isEqual = !difference.hasOthers() && !difference.onlyLacksSome();
+        keepsEqualTable |= isEqual;
+        return isEqual || isNewer(name, difference);
+    }
+
+    /// A table that existed at the moment may lack rows because they were deleted before it. A
+    /// later one, as in a new cluster or after an interrupted restore, has never had them.
+    private boolean isNewer(String name, RowDifference difference) {
+        return difference.hasOthers()
+                || (difference.onlyLacksSome()
+                        && client.systemTable()
+                                .get(CatalogKeys.table(name))
+                                .filter(row -> options.moment().isAfter(row.version()))
+                                .isPresent());
     }
 
     /// Its tables must fit its schema, so all stay or none.
@@ -184,7 +207,7 @@ public final class RestoreJob {
                 .filter(name -> isOfCql(name) && !GatewayTables.isOwnName(name))
                 .anyMatch(name ->
                         options.nontransactional() == NontransactionalRows.KEEP
-                                || difference(name).hasOthers());
+                                || isNewer(name, difference(name)));
     }
 
     private boolean isOfCql(String name) {
@@ -223,7 +246,7 @@ public final class RestoreJob {
     }
 
     private void discard(String name) {
-        if (isRedisInMemory(name)) redis(name).flush();
+        if (isRedisInMemory(name)) emptyRedisInMemory(name);
         else client.dropTable(name);
     }
 
@@ -250,10 +273,7 @@ public final class RestoreJob {
             warnings.add(
                     shown
                             + " cannot take the saved rows, and is created anew with the saved policy");
-        if (saved.omitsRows() && options.replace())
-            warnings.add(
-                    shown
-                            + " is emptied, and no undo brings back the keys of a database in memory");
+
         if (plan.step() == TablePlan.Step.RECREATE)
             placements.planNew(name, shown, plan.policy(), placement);
         else placements.planExisting(table, shown, placement);
@@ -299,9 +319,9 @@ public final class RestoreJob {
         return keptTables;
     }
 
-    /// Whether it leaves all tables out or as they are.
+    /// Whether it leaves all tables out, or as they are although they differ.
     public boolean isEmpty() {
-        return tables.isEmpty();
+        return tables.isEmpty() && !keepsEqualTable;
     }
 
     /// What the backup cannot bring back.
@@ -345,10 +365,12 @@ public final class RestoreJob {
     /// not have is first saved in `undoTarget`, which it opens only then; without one, that is
     /// lost.
     public long run(Optional<Supplier<BackupLocation>> undoTarget, Consumer<Undo> beforeChanges) {
+        var backups = new UndoBackups(client, progress, beforeChanges);
+        givesUpUndo = undoTarget.isEmpty();
         try {
             createDatabases();
             databases.forEach(this::close);
-            if (options.replace()) prepareUndo(undoTarget, beforeChanges);
+            if (options.replace()) prepareUndo(undoTarget, backups, beforeChanges);
             for (String name : tables.keySet()) if (mayBeDropped(name)) count(name, changes);
             countAbandoned(changes);
         } catch (CapstanException | BackupException e) {
@@ -357,10 +379,15 @@ public final class RestoreJob {
             isIncomplete = e instanceof CapstanException failure && failure.isUnknown();
             throw e;
         }
+        if (isDecided.getAndSet(true))
+            throw new BackupException("interrupted; nothing was changed");
         isIncomplete = true;
         databases.values().forEach(database -> database.live().beginOverwriting());
         createTables();
         tables.forEach(this::closeRedis);
+        if (options.replace())
+            surplusTables().forEach(name -> closeRedis(name, savedOrEmpty(name)));
+        backups.addLastWrites();
         GatewayRestore.begin(client, tables);
         tables.keySet().forEach(name -> placements.addEntries(name, progress));
         tables.forEach(this::writeRows);
@@ -369,7 +396,38 @@ public final class RestoreJob {
         GatewayRestore.finish(client, tables);
         databases.values().forEach(database -> database.publish(placements::withPresentPlacement));
         isIncomplete = false;
+        if (options.replace()) shortenHolds();
         return writtenRows;
+    }
+
+    private void shortenHolds() {
+        try {
+            new UndoHolds(client).shorten(tables.keySet());
+        } catch (CapstanException e) {
+            progress.notice("old versions may stay for a day: " + e.getMessage());
+        }
+    }
+
+    /// From another thread: opens the databases again, unless [#run] has begun to change them.
+    /// Returns false if that is too late.
+    public boolean cancel() {
+        if (isDecided.getAndSet(true)) return false;
+        databases.values().forEach(DatabaseRestore::reopen);
+        return true;
+    }
+
+    /// Lets no undo depend on old versions.
+    public void saveAllForUndo() {
+        savesAllForUndo = true;
+    }
+
+    private void emptyRedisInMemory(String name) {
+        if (givesUpUndo) redis(name).flush();
+        progress.notice(
+                name
+                        + (givesUpUndo
+                                ? " is emptied"
+                                : " keeps its keys, which may not fit the restored data: no undo could bring back a database in memory. FLUSHDB or --no-undo empties it"));
     }
 
     /// Where the last writer wins, a write just after the restore must not lose to a restored row.
@@ -411,7 +469,10 @@ public final class RestoreJob {
         return new RedisDatabase(client.table(name));
     }
 
-    private void prepareUndo(Optional<Supplier<BackupLocation>> undoTarget, Consumer<Undo> out) {
+    private void prepareUndo(
+            Optional<Supplier<BackupLocation>> undoTarget,
+            UndoBackups backups,
+            Consumer<Undo> out) {
         Map<String, List<String>> groups =
                 Stream.concat(tables.keySet().stream(), surplusTables().stream())
                         .filter(name ->
@@ -433,25 +494,21 @@ public final class RestoreJob {
         List<String> fromVersions = new ArrayList<>();
         List<String> fromBackup = new ArrayList<>();
         groups.forEach((group, names) ->
-                (!copied.contains(group) && names.stream().allMatch(this::keepsVersions)
+                (!savesAllForUndo
+                                        && !copied.contains(group)
+                                        && names.stream().allMatch(this::keepsVersions)
                                 ? fromVersions
                                 : fromBackup)
                         .add(group));
-        if (!fromBackup.isEmpty())
-            undoTarget.ifPresent(its -> out.accept(saveForUndo(fromBackup, its)));
-        UndoPoint.take(client, fromVersions).map(Undo.FromVersions::new).ifPresent(out);
-    }
-
-    private Undo saveForUndo(List<String> groups, Supplier<BackupLocation> undoTarget) {
-        try {
-            return new Undo.FromBackup(
-                    new BackupJob(client, undoTarget.get(), progress)
-                            .runForUndo(new TableSelection(groups)));
-        } catch (BackupException e) {
-            throw new BackupException(
-                    "nothing was changed, because the present rows of %s could not be saved for an undo: %s. Name another place with --undo-to, or give them up with --no-undo",
-                    String.join(", ", groups), e.getMessage());
-        }
+        if (!fromBackup.isEmpty()) undoTarget.ifPresent(its -> backups.save(fromBackup, its));
+        Optional<UndoPoint> point = UndoPoint.take(client, fromVersions);
+        if (undoTarget.isPresent()) point.ifPresent(new UndoHolds(client)::place);
+        point.map(Undo.FromVersions::new).ifPresent(out);
+        for (String group : groups.keySet())
+            if (!databases.containsKey(group) && !group.equals(UndoBackups.REDIS))
+                progress.notice(
+                        group
+                                + " stays open; what clients write to it during the restore may be lost, and is in no undo");
     }
 
     private boolean isHalfRestored(String name) {
@@ -512,7 +569,7 @@ public final class RestoreJob {
     /// partition. The row that opens a database of Redis comes with them.
     private void writeRows(String name, SavedTable saved) {
         if (saved.omitsRows()) {
-            if (options.replace()) redis(name).flush();
+            if (options.replace()) emptyRedisInMemory(name);
             return;
         }
         TablePolicy policy = policyOf(name);

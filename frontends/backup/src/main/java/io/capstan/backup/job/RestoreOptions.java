@@ -11,6 +11,7 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.layout.KeyspaceNames;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.TreeSet;
 /// @param skipPlacement whether it creates tables without their placements and directory entries
 /// @param protocols those that the tables may have
 /// @param nontransactional applies with `replace`
+/// @param moment the time that is restored, for [NontransactionalRows#KEEP_NEWER]
 public record RestoreOptions(
         Map<String, String> newNames,
         Optional<Integer> replicas,
@@ -36,7 +38,8 @@ public record RestoreOptions(
         boolean replace,
         boolean skipPlacement,
         ProtocolRegistry protocols,
-        NontransactionalRows nontransactional) {
+        NontransactionalRows nontransactional,
+        HybridTime moment) {
     public RestoreOptions(
             Map<String, String> newNames,
             Optional<Integer> replicas,
@@ -51,7 +54,8 @@ public record RestoreOptions(
                 replace,
                 skipPlacement,
                 protocols,
-                NontransactionalRows.REPLACE);
+                NontransactionalRows.REPLACE,
+                HybridTime.ZERO);
     }
 
     public RestoreOptions(

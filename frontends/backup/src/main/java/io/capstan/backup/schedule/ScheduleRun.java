@@ -85,8 +85,11 @@ final class ScheduleRun {
         if (progress != backupProgress) backupProgressNanos = nowNanos;
         backupProgress = progress;
         if (nowNanos - backupProgressNanos >= Standstills.LIMIT.toNanos())
-return "the full backup stands still; check that " + node.name() + " can write to " + schedule.target();
-return backups.state().running().isEmpty() ? backups.problem() : "";
+            return "the full backup stands still; check that "
+                    + node.name()
+                    + " can write to "
+                    + schedule.target();
+        return backups.state().running().isEmpty() ? backups.problem() : "";
     }
 
     private void check() {

@@ -19,6 +19,7 @@ import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.time.HybridTime;
 import io.capstan.node.Protocols;
 import io.capstan.operatorsim.application.Kind;
 import io.capstan.operatorsim.cluster.Cluster;
@@ -257,7 +258,8 @@ public final class BackupActions {
                                         groups.contains(TableSelection.nameFor(table.groupName())))
                                 .toList(),
                         true,
-                        NontransactionalRows.defaultFor(backup.source()));
+                        NontransactionalRows.defaultFor(backup.source()),
+                        backup.manifest().time());
         SortedMap<Integer, Long> after = settledRows();
         threads.require(
                 !isCompared || !keepsRows || after.entrySet().containsAll(before.entrySet()),
@@ -340,6 +342,15 @@ public final class BackupActions {
             List<SavedTable> tables,
             boolean replaces,
             NontransactionalRows rule) {
+        return restore(source, tables, replaces, rule, HybridTime.ZERO);
+    }
+
+    private List<Undo> restore(
+            BackupLocation source,
+            List<SavedTable> tables,
+            boolean replaces,
+            NontransactionalRows rule,
+            HybridTime moment) {
         // A small memory table cannot have more shards.
         boolean setsShards =
                 subject.random.nextBoolean()
@@ -353,7 +364,8 @@ public final class BackupActions {
                         replaces,
                         false,
                         Protocols.REGISTRY,
-                        rule);
+                        rule,
+                        moment);
         List<Undo> undos = new ArrayList<>();
         List<RestoreJob> attempts = new ArrayList<>();
         threads.retry(
@@ -378,7 +390,11 @@ public final class BackupActions {
                                             + job.keptTables()
                                             + " "
                                             + job.warnings());
-                            job.run(Optional.of(() -> files), isFirst ? undos::add : _ -> {});
+                            // A cache would keep the keys of the history that is given up.
+                            boolean emptiesCache = tables.stream().anyMatch(SavedTable::omitsRows);
+                            job.run(
+                                    emptiesCache ? Optional.empty() : Optional.of(() -> files),
+                                    isFirst ? undos::add : _ -> {});
                         }));
         if (attempts.stream()
                 .flatMap(job -> job.warnings().stream())

@@ -1,0 +1,95 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.cluster.UndoHolds;
+import io.capstan.backup.format.Manifest;
+import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
+import io.capstan.backup.job.Undo;
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.Row;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
+import io.capstan.sqlsim.program.MemoryLocation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class RestoreUndoTest extends SimulatedSqlCases {
+    private static final Bytes KEY = Bytes.utf8("k");
+
+    private final MemoryLocation files = new MemoryLocation();
+
+    private RestoreJob restoreOf(CapstanClient client, String table, Optional<Instant> at) {
+        var progress = new Progress(0, _ -> {});
+        Manifest backup =
+                new BackupJob(client, files, progress)
+                        .run(new TableSelection(List.of(table)), Optional.empty(), at);
+        return RestoreJob.prepare(
+                client,
+                files,
+                backup.tables(),
+                new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), true),
+                progress);
+    }
+
+    @Test
+    void theVersionsForAnUndoOutlastALongRestoreButNotForLong() {
+        SqlProcess process = startProcess(1);
+        CapstanClient client = process.client();
+        on(
+                process,
+                () -> {
+                    client.createTable("kv", Map.of("shards", "1", "version_age", "10s"));
+                    RestoreJob job = restoreOf(client, "kv", Optional.empty());
+                    client.table("kv").put(KEY, Bytes.utf8("before"));
+                    List<Instant> times = new ArrayList<>();
+                    job.run(
+                            Optional.of(() -> files),
+                            undo -> {
+                                times.add(((Undo.FromVersions) undo).point().time());
+                                client.table("kv").put(KEY, Bytes.utf8("overwritten early"));
+                                client.runtime().sleep(Duration.ofSeconds(30));
+                            });
+                    TableEntry table = client.catalog(ReadOptions.DEFAULT).table("kv");
+                    assertThat(new UndoHolds(client).oldest(table)).isEqualTo(times.getFirst());
+                    restoreOf(client, "kv", Optional.of(times.getFirst())).run();
+                    assertThat(client.table("kv").get(KEY).map(Row::value))
+                            .contains(Bytes.utf8("before"));
+                    client.runtime().sleep(Duration.ofSeconds(11));
+                    assertThat(new UndoHolds(client).oldest(table)).isAfter(times.getFirst());
+                    return true;
+                });
+    }
+
+    @Test
+    void aRestoreThatIsCancelledBeforeItsFirstChangeOpensTheDatabase() {
+        SqlConnection sql = connect(1);
+        run(sql, "CREATE TABLE t (id int PRIMARY KEY)");
+        RestoreJob job =
+                on(
+                        sql.process(),
+                        () -> restoreOf(sql.process().client(), "sql.capstan", Optional.empty()));
+        run(sql, "INSERT INTO t VALUES (1)");
+        on(
+                sql.process(),
+                () ->
+                        assertThatThrownBy(() -> job.run(Optional.empty(), _ -> job.cancel()))
+                                .hasMessageContaining("nothing was changed"));
+        assertThat(run(sql, "TABLE t")).containsExactly(1L);
+    }
+}
