@@ -13,6 +13,7 @@ import io.capstan.server.port.store.StoreRepair;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -53,6 +54,11 @@ public final class LockedFolder implements StoppedFolder, AutoCloseable {
             disk.close();
             throw failure;
         }
+    }
+
+    /// No refill makes up for what a recovery gives up, so the damaged files stay. Returns where.
+    public Optional<Path> keepDamagedFiles() {
+        return StoreRepair.keepOriginals(folder.store());
     }
 
     @Override

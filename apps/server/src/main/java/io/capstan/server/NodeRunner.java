@@ -8,6 +8,7 @@ import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Result;
 import io.capstan.core.wire.NodeIdentity;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.kernel.port.Disk;
 import io.capstan.kernel.port.Readers;
@@ -167,10 +168,9 @@ public final class NodeRunner implements AutoCloseable {
             BootstrapRunner bootstrapRunner = new BootstrapRunner();
             FrameInboxSwitch inbox = new FrameInboxSwitch(bootstrapRunner);
             folder = resources.add(new DataFolder(settings.data()));
-            // Before any port opens, so that clients go to other nodes meanwhile.
-            StoreRepair.ifSuspect(folder.store());
-            sockets.listen(settings.listen(), inbox);
             FileDisk files = resources.add(new FileDisk(folder.log(), inbox, telemetry::synced));
+            if (StoreRepair.isDue(folder.store())) repairStore(files, transport);
+            sockets.listen(settings.listen(), inbox);
             Disk disk = settings.loseUnsyncedWrites() ? new UnsyncedLossDisk(files) : files;
             var bootstrap = new NodeBootstrap(settings, disk, portSecurity());
             Optional<InitialCluster> initialCluster =
@@ -183,7 +183,7 @@ public final class NodeRunner implements AutoCloseable {
                     resources.add(
                             new RocksStore(folder.store(), settings.blockCacheBytes(), inbox));
             var _ = rocks.failure().thenAccept(loop::fail);
-            scrub = resources.add(new StoreScrub(rocks, this::isRefilled));
+            scrub = resources.add(new StoreScrub(rocks, this::isRefilled, this::missesAnotherNode));
             BufferedStore store = buffered(rocks);
             links = new FaultyNetwork(network, loops, settings.host().address());
             Readers readers =
@@ -268,6 +268,30 @@ public final class NodeRunner implements AutoCloseable {
             resources.closeAll();
             throw failure;
         }
+    }
+
+    /// Only the admin port is open meanwhile: clients go to other nodes, and no probe ends the
+    /// process.
+    private void repairStore(Disk log, Transport transport) {
+        NodeLog.releaseReserve(log);
+        try (var _ =
+                AdminHttp.serve(
+                        settings.admin(),
+                        () ->
+                                CompletableFuture.failedFuture(
+                                        new PortFailure("the store is being repaired")),
+                        telemetry,
+                        transport,
+                        security)) {
+            StoreRepair.ifSuspect(folder.store());
+        }
+    }
+
+    private boolean missesAnotherNode() {
+        return status().thenApply(now ->
+                        now.peers().stream().anyMatch(peer -> peer.liveness() != Liveness.ALIVE))
+                .exceptionally(_ -> false)
+                .join();
     }
 
     private BufferedStore buffered(RocksStore rocks) {

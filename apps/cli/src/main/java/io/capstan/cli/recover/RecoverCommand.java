@@ -136,6 +136,13 @@ public final class RecoverCommand implements Callable<Integer> {
         terminal.out().flush();
         if (!yes && !recovery.hasBegun() && !isConfirmed())
             return fail(ExitCode.FAILED, "not confirmed, so nothing was changed; --yes confirms");
+        for (LockedFolder folder : folders)
+            folder.keepDamagedFiles()
+                    .ifPresent(kept ->
+                            terminal.out()
+                                    .println(
+                                            kept
+                                                    + " keeps the store from before its repair, until you delete it"));
         recovery.apply();
         text.nextSteps(folders.size()).forEach(terminal.out()::println);
         return ExitCode.OK;

@@ -253,7 +253,7 @@ public final class NodeMetrics implements AutoCloseable {
                         Metric.LAST_SCRUB,
                         scrub::passedAtSeconds,
                         Metric.LAST_DAMAGE,
-                        scrub::repairedAtSeconds,
+                        scrub::damagedAtSeconds,
                         Metric.AWAITED_REFILLS,
                         () -> read(latestStatus, HostMetrics::awaitedRefills))
                 .forEach((metric, value) ->

@@ -89,19 +89,25 @@ public record StandingJob(
     }
 
     /// A value that changes whenever the job gets on; empty while it has no work.
-///
-/// A schedule gets on when a later moment can be restored. A full backup may take hours for that, so its
-/// runner reports it as a problem if that one stands still.
-public Optional<Object> progress(HybridTime now) {
-boolean followsChanges = !checkpoint.hold.equals(Hold.NONE);
-if (!kind.equals(BackupSchedule.KIND))
-return followsChanges || !problem.isEmpty() ? Optional.of(checkpoint) : Optional.empty();
-BackupSchedule schedule = BackupSchedule.of(this);
-BackupState state = BackupState.of(this);
-if (!state.running().isEmpty() && problem.isEmpty())
-return followsChanges ? Optional.of(checkpoint) : Optional.empty();
-return schedule.isContinuous() || state.requests() < schedule.requests() || now.isAfter(state.nextDue(schedule)) ? Optional.of(checkpoint.reached) : Optional.empty();
-}
+    ///
+    /// A schedule gets on when a later moment can be restored. A full backup may take hours for
+    /// that, so its runner reports it as a problem if that one stands still.
+    public Optional<Object> progress(HybridTime now) {
+        boolean followsChanges = !checkpoint.hold.equals(Hold.NONE);
+        if (!kind.equals(BackupSchedule.KIND))
+            return followsChanges || !problem.isEmpty()
+                    ? Optional.of(checkpoint)
+                    : Optional.empty();
+        BackupSchedule schedule = BackupSchedule.of(this);
+        BackupState state = BackupState.of(this);
+        if (!state.running().isEmpty() && problem.isEmpty())
+            return followsChanges ? Optional.of(checkpoint) : Optional.empty();
+        return schedule.isContinuous()
+                        || state.requests() < schedule.requests()
+                        || now.isAfter(state.nextDue(schedule))
+                ? Optional.of(checkpoint.reached)
+                : Optional.empty();
+    }
 
     /// The detail of its [Job].
     public String detail() {

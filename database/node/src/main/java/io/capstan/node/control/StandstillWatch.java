@@ -88,7 +88,8 @@ final class StandstillWatch {
         SortedMap<Bytes, List<?>> all = new TreeMap<>();
         for (Job job : Jobs.unfinished(catalog))
             if (job.state() != Job.State.PAUSED)
-                progress(job, steps, now).ifPresent(its -> all.put(Standstills.keyOfJob(job.id()), its));
+                progress(job, steps, now)
+                        .ifPresent(its -> all.put(Standstills.keyOfJob(job.id()), its));
         for (JobEntry removal : catalog.jobs())
             if (removal.isRunning() && !NodeStates.isPaused(catalog, removal))
                 all.put(
@@ -106,9 +107,10 @@ final class StandstillWatch {
             return Optional.of(
                     List.of(job.state(), job.step(), job.done(), steps.progressWithinStep(job)));
         return catalog.jobRows().standing().stream()
-                .filter(standing -> standing.isListedAs(job) )
+                .filter(standing -> standing.isListedAs(job))
                 .findFirst()
-                .flatMap(standing -> standing.progress(now)).map(value -> List.of(value));
+                .flatMap(standing -> standing.progress(now))
+                .map(value -> List.of(value));
     }
 
     private long resizedShards(PolicyChange change) {

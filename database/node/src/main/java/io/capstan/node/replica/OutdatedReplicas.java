@@ -12,6 +12,7 @@ import io.capstan.kernel.members.MembershipTransition;
 import io.capstan.node.catalog.BoundsIntent;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.ShardState;
+import io.capstan.node.control.ReplicaReplacer;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.log.ReplicaLog;
 import java.util.LinkedHashSet;
@@ -56,13 +57,16 @@ public final class OutdatedReplicas {
                 && !isLastWithRows(shard, replica);
     }
 
-    /// The other replicas of a leaderless shard may have been given up already.
-    private boolean isLastWithRows(ShardId shard, ReplicaId replica) {
-        return catalog.shard(shard)
-                .filter(row -> catalog.lacks(row, Trait.ONE_ORDER))
-                .map(MembershipTransition::caughtUpReplicas)
-                .filter(holders -> holders.size() == 1 && holders.contains(replica))
-                .isPresent();
+    /// So many other replicas of a leaderless shard may have been given up already that this one
+    /// alone has some acknowledged writes. While a table grows, its new voters only look like
+    /// successors.
+    boolean isLastWithRows(ShardId shard, ReplicaId replica) {
+        ShardDescriptor row = catalog.shard(shard).orElse(null);
+        if (row == null || !catalog.lacks(row, Trait.ONE_ORDER)) return false;
+        return (catalog.policyChange(row.table()).isEmpty()
+                        || MembershipTransition.caughtUpReplicas(row).size() == 1)
+                && ReplicaReplacer.mayHoldLastCopy(
+                        row, catalog, member -> member.replica().equals(replica));
     }
 
     private boolean isReplaceable(ShardId shard) {

@@ -64,6 +64,10 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     private final LostReplicas lost = new LostReplicas();
     private final ClosedReplicas closedReplicas;
     private final OutdatedReplicas outdated;
+
+    /// The lost replicas that have a state, and were stopped only for its age.
+    private final SortedMap<ShardId, StoredReplica> stoppedAsOutdated = new TreeMap<>();
+
     private long catalogChangesSeen = -1;
     private boolean awaitsSplit;
 
@@ -283,8 +287,12 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     private Optional<ReplicaSlot<?>> open(
             Optional<ShardStore> store, ShardId shard, ReplicaId replica) {
         try {
-            if (outdated.contains(shard, replica))
+            if (outdated.contains(shard, replica)) {
+                store.ifPresent(state ->
+                        stoppedAsOutdated.put(
+                                shard, new StoredReplica(replica, state.descriptor())));
                 throw new CorruptRecord(OutdatedReplicas.reason(shard, replica));
+            }
             if (store.isEmpty())
                 throw new CorruptRecord(
                         "the state of "
@@ -317,6 +325,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         if (catalog.changes() == catalogChangesSeen) return List.of();
         catalogChangesSeen = catalog.changes();
         List<ReplicaSlot<?>> closed = closeRemoved();
+        stoppedAsOutdated.values().removeIf(this::restartIfNeeded);
         for (ShardDescriptor row : ownRows()) {
             for (Member member : row.members())
                 if (member.node().equals(self)) createReplica(row, member.replica());
@@ -324,6 +333,19 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         }
         if (!closedReplicas.deleteKept(this::isRefilled)) catalogChangesSeen = -1;
         return closed;
+    }
+
+    /// Two nodes may each stop an outdated replica before they hear of the other. Returns whether
+    /// this one's fate is settled.
+    private boolean restartIfNeeded(StoredReplica stopped) {
+        ShardId shard = stopped.descriptor().shard();
+        if (!lost.has(shard, stopped.replica())) return true;
+        if (!outdated.isLastWithRows(shard, stopped.replica())
+                || !hasWholeLog(shard, stopped.replica())
+                || hasSuccessor(shard)) return false;
+        lost.remove(shard);
+        pending.restart(stopped.descriptor(), stopped.replica());
+        return true;
     }
 
     /// The rows that name this node, and those of its open replicas, by shard.

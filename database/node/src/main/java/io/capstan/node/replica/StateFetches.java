@@ -43,7 +43,11 @@ public final class StateFetches implements HostPart {
     /// Further replicas wait for their turn. Each fetch has one chunk on its way.
     private static final int MAX_FETCHES = 4;
 
-    private static final long RETRY_NANOS = 500_000_000L;
+    /// A question is repeated after twice the time that the last chunk took, within these limits.
+    /// Else a slow link would fill up with repeated chunks.
+    private static final long MIN_RETRY_NANOS = 500_000_000L;
+
+    private static final long MAX_RETRY_NANOS = 4_000_000_000L;
 
     /// After so many questions for a first chunk without a useful answer, the next peer is asked.
     private static final int TRIES_PER_PEER = 4;
@@ -60,6 +64,8 @@ public final class StateFetches implements HostPart {
         int number;
         int tries;
         long askAtNanos = Long.MIN_VALUE;
+        long firstAskedNanos;
+        long retryNanos = MIN_RETRY_NANOS;
         @Nullable SnapshotChunk arrived;
 
         Fetch(ReplicaLog log, SnapshotInstaller installer) {
@@ -222,6 +228,15 @@ public final class StateFetches implements HostPart {
 
     private void ask(Fetch fetch, long nowNanos) {
         ShardId shard = fetch.log.shard();
+        if (fetch.tries == 0) {
+            if (fetch.number > 0)
+                fetch.retryNanos =
+                        Math.clamp(
+                                2 * (nowNanos - fetch.firstAskedNanos),
+                                MIN_RETRY_NANOS,
+                                MAX_RETRY_NANOS);
+            fetch.firstAskedNanos = nowNanos;
+        }
         if (++fetch.tries % MAX_TRIES == 0) {
             replicas.lost().allowReplacement(shard);
             fetches.remove(fetch);
@@ -232,7 +247,7 @@ public final class StateFetches implements HostPart {
             List<NodeId> peers = peers(fetch.log);
             fetch.source = peers.get((peers.indexOf(fetch.source) + 1) % peers.size());
         }
-        fetch.askAtNanos = nowNanos + RETRY_NANOS;
+        fetch.askAtNanos = nowNanos + fetch.retryNanos;
         send(
                 fetch.source,
                 Envelope.STATE_WANTED,

@@ -369,4 +369,24 @@ class DamageTest {
         cluster.start("n2");
         assertWhole("n2", "n3");
     }
+
+    @Test
+    void twoShortenedLogsLoseOnlyTheirEnds() {
+        fill(3, QUORUM);
+        stopInOrder("n3");
+        cluster.put(table, "acknowledged", "rare");
+        cluster.put(table, "doomed", "last");
+        cluster.run(3);
+        cluster.killAll();
+        for (String name : List.of("n1", "n2")) {
+            node(name).disk.truncate(segment(name), placeInLog(name, "doomed"));
+            cluster.folder(name).sync(segment(name));
+        }
+        cluster.n1().startOptions = new StartOptions(List.of(), false, true);
+        cluster.start("n3", "n1", "n2");
+        cluster.run(60);
+        assertWhole("n1", "n2");
+        assertThat(cluster.client.get(node("n3"), table, "rare", Consistency.EVENTUAL))
+                .isEqualTo("acknowledged");
+    }
 }

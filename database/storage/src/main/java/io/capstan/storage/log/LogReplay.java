@@ -31,6 +31,7 @@ final class LogReplay {
     private final List<String> problems = new ArrayList<>();
     private final RecordReplay records = new RecordReplay(replicas, segments);
     private final List<Long> files = new ArrayList<>();
+    private final TreeSet<Long> unlinked = new TreeSet<>();
     private long lastBatch;
     private int chain;
     private long participants = -1;
@@ -53,8 +54,23 @@ final class LogReplay {
 
     static LogReplay of(Disk disk) {
         LogReplay replay = new LogReplay(disk);
-        replay.run();
+        replay.run(false);
+        if (replay.hasSegmentsBeforeGap()
+                && replay.replicas.values().stream()
+                        .anyMatch(log -> log.corruption().isPresent())) {
+            long newestFile = replay.newestFile;
+            replay = new LogReplay(disk);
+            replay.run(true);
+            replay.newestFile = newestFile;
+        }
+        for (long number : replay.unlinked) disk.delete(RecordLocation.segmentFile(number));
         return replay;
+    }
+
+    /// After a crash, deleted segments may be back. But if a replica lacks something, the gap may
+    /// be a lost file, and the older ones the only copy of its entries.
+    private boolean hasSegmentsBeforeGap() {
+        return !files.isEmpty() && unlinked.lower(files.getFirst()) != null;
     }
 
     SegmentUsage segments() {
@@ -97,8 +113,8 @@ final class LogReplay {
                 problems);
     }
 
-    private void run() {
-        findFiles();
+    private void run(boolean bridgesGaps) {
+        findFiles(bridgesGaps);
         for (long number : files)
             segments.open(number, Math.max(0, disk.size(RecordLocation.segmentFile(number))));
         BatchScanner scanner = new BatchScanner(disk, files);
@@ -109,9 +125,8 @@ final class LogReplay {
 
     // ---- files ------------------------------------------------------------------------------
 
-    /// Finds the segments of the log by following the links back from the newest one, and deletes
-    /// all other segment files.
-    private void findFiles() {
+    /// Finds the segments of the log by following the links back from the newest one.
+    private void findFiles(boolean bridgesGaps) {
         TreeSet<Long> found = new TreeSet<>();
         for (String file : disk.files()) {
             long number = RecordLocation.segment(file);
@@ -127,9 +142,10 @@ final class LogReplay {
                     BatchScanner.readSegmentHeader(disk, number)
                             .map(SegmentHeader::previous)
                             .orElse(below == null ? 0 : below);
+            if (bridgesGaps) number = found.floor(number);
         }
         found.removeAll(files);
-        for (long unlinked : found) disk.delete(RecordLocation.segmentFile(unlinked));
+        unlinked.addAll(found);
         long limit = Long.MAX_VALUE;
         for (long each : files.reversed()) {
             limits.put(each, limit);

@@ -84,6 +84,17 @@ final class LogCorruptionTest {
     }
 
     @Test
+    void aMissingSegmentLeavesTheOlderOnesAndCanBePutBack() {
+        write(240, 120);
+        String third = RecordLocation.segmentFile(3);
+        assertThat(disk.files()).contains(RecordLocation.segmentFile(4));
+        disk.rename(third, "elsewhere");
+        assertThat(check(NodeLog.recover(disk, OPTIONS), 0)).isEqualTo(SHARDS);
+        disk.rename("elsewhere", third);
+        assertThat(check(NodeLog.recover(disk, OPTIONS), 0)).isZero();
+    }
+
+    @Test
     void anyFlippedByteIsDetectedOrHarmless() {
         write(60, 120);
         Randomness random = new Randomness(11);

@@ -1,8 +1,8 @@
 package io.capstan.client.net;
 
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -20,10 +20,10 @@ final class SilenceLimit extends ChannelDuplexHandler {
     private boolean awaitsAnswer;
     private int silentChecks;
 
-/// The first unsent message at the last check, and how much of it was sent.
-private int unsentIdentity;
+    /// The first unsent message at the last check, and how much of it was sent.
+    private int unsentIdentity;
 
-private long sentBytes;
+    private long sentBytes;
 
     SilenceLimit(Duration limit) {
         this.limit = limit;
@@ -61,8 +61,8 @@ private long sentBytes;
     private void check(ChannelHandlerContext context) {
         nextCheck = null;
         boolean uploads = backlogHasMoved(context.channel().unsafe().outboundBuffer());
-if (!awaitsAnswer) return;
-if (uploads) silentChecks = 0;
+        if (!awaitsAnswer) return;
+        if (uploads) silentChecks = 0;
         if (++silentChecks < CHECKS) {
             scheduleCheck(context);
         } else {
@@ -70,13 +70,15 @@ if (uploads) silentChecks = 0;
         }
     }
 
-/// A socket without a backlog takes bytes even if its peer is gone, so that proves nothing.
-private boolean backlogHasMoved(@Nullable ChannelOutboundBuffer backlog) {
-if (backlog == null) return false;
-int identity = System.identityHashCode(backlog.current());
-boolean hasMoved = unsentIdentity != 0 && (identity != unsentIdentity || backlog.currentProgress() != sentBytes);
-unsentIdentity = identity;
-sentBytes = backlog.currentProgress();
-return hasMoved;
-}
+    /// A socket without a backlog takes bytes even if its peer is gone, so that proves nothing.
+    private boolean backlogHasMoved(@Nullable ChannelOutboundBuffer backlog) {
+        if (backlog == null) return false;
+        int identity = System.identityHashCode(backlog.current());
+        boolean hasMoved =
+                unsentIdentity != 0
+                        && (identity != unsentIdentity || backlog.currentProgress() != sentBytes);
+        unsentIdentity = identity;
+        sentBytes = backlog.currentProgress();
+        return hasMoved;
+    }
 }

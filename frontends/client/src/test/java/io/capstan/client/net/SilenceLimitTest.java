@@ -1,8 +1,8 @@
 package io.capstan.client.net;
 
-import io.netty.channel.ChannelOutboundBuffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -40,22 +40,23 @@ class SilenceLimitTest {
         assertThat(channel.isOpen()).isTrue();
     }
 
-@Test
-void anUploadMayTakeLongWhileItGetsOn() {
-var slow = new EmbeddedChannel(new SilenceLimit(Duration.ofSeconds(6))) {
-@Override
-protected void doWrite(ChannelOutboundBuffer backlog) {}
-};
-slow.freezeTime();
-var unused = slow.writeAndFlush("a large request");
-for (int second = 0; second < 30; second++) {
-if (second < 20) {
-assertThat(slow.isOpen()).isTrue();
-slow.unsafe().outboundBuffer().progress(1);
-}
-slow.advanceTimeBy(1, TimeUnit.SECONDS);
-slow.runPendingTasks();
-}
-assertThat(slow.isOpen()).isFalse();
-}
+    @Test
+    void anUploadMayTakeLongWhileItGetsOn() {
+        var slow =
+                new EmbeddedChannel(new SilenceLimit(Duration.ofSeconds(6))) {
+                    @Override
+                    protected void doWrite(ChannelOutboundBuffer backlog) {}
+                };
+        slow.freezeTime();
+        var unused = slow.writeAndFlush("a large request");
+        for (int second = 0; second < 30; second++) {
+            if (second < 20) {
+                assertThat(slow.isOpen()).isTrue();
+                slow.unsafe().outboundBuffer().progress(1);
+            }
+            slow.advanceTimeBy(1, TimeUnit.SECONDS);
+            slow.runPendingTasks();
+        }
+        assertThat(slow.isOpen()).isFalse();
+    }
 }

@@ -258,7 +258,7 @@ final class DamagedFolders implements AutoCloseable {
                 .hasSizeGreaterThan(TABLES.size())
                 .allMatch(replica ->
                         replica.descriptor().configuration().isVoter(replica.address().replica()));
-        assertThat(data().resolve("store.damaged")).doesNotExist();
+        assertThat(data().resolve("store/damaged")).doesNotExist();
     }
 
     /// Writes once more, and then reads the damaged node alone. Only rows that `recover` has named

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// The folder of a store, the notes that the node keeps in it, and the folders of a repair beside
-/// it. RocksDB and earlier programs ignore all of these.
+/// The folder of a store, the notes that the node keeps in it, and the folders of a repair. These
+/// lie inside it, because it may be a link or a mount point. RocksDB and earlier programs ignore
+/// all of these.
 record StoreFolder(Path path) {
     /// Exists from the first sign of damage until the repair.
     private static final String SUSPECT = "SUSPECT";
@@ -95,21 +96,22 @@ record StoreFolder(Path path) {
 
     /// Where a repair works.
     Path drafts() {
-        return beside("repair");
+        return path.resolve("repair");
     }
 
     /// A complete repair that has yet to take the store's place.
     Path repaired() {
-        return beside("repaired");
+        return path.resolve("repaired");
+    }
+
+    /// The same, once the damaged files are out of the way.
+    Path arriving() {
+        return path.resolve("arriving");
     }
 
     /// Holds the stores as they were before their repairs.
     Path originals() {
-        return beside("damaged");
-    }
-
-    private Path beside(String suffix) {
-        return path.resolveSibling(path.getFileName() + "." + suffix);
+        return path.resolve("damaged");
     }
 
     /// The files that match, by name.

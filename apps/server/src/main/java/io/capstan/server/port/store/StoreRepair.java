@@ -48,9 +48,32 @@ public final class StoreRepair {
         run(folder, false);
     }
 
-    /// The same, but it first looks for damage in all files.
+    /// Whether [#ifSuspect] has work.
+    public static boolean isDue(Path folder) {
+        var store = new StoreFolder(folder);
+        return store.isSuspect()
+                || Files.exists(store.repaired())
+                || Files.exists(store.arriving());
+    }
+
+    /// Like [#ifSuspect], but it first looks for damage in all files.
     public static void ifDamaged(Path folder) {
         run(folder, true);
+    }
+
+    /// Moves the files from before the repairs to where no node deletes them. Empty if there are
+    /// none.
+    public static Optional<Path> keepOriginals(Path folder) {
+        Path originals = new StoreFolder(folder).originals();
+        if (!Files.exists(originals)) return Optional.empty();
+        try {
+            return Optional.of(
+                    Files.move(
+                            originals,
+                            folder.resolve("unrecovered-" + System.currentTimeMillis())));
+        } catch (IOException e) {
+            throw new PortFailure("cannot rename " + originals + ": " + IoErrorText.of(e), e);
+        }
     }
 
     private static void run(Path folder, boolean searches) {
@@ -201,14 +224,29 @@ public final class StoreRepair {
         }
     }
 
+    /// The name of the repaired store's folder says whether the files beside it are old or new.
     private void switchStores() throws IOException {
-        if (!Files.exists(store.repaired())) return;
-        StoreFolder.deleteTree(store.drafts());
-        Path originals = Files.createDirectories(store.originals());
+        Path leaving = store.originals().resolve("leaving");
+        if (Files.exists(store.repaired())) {
+            StoreFolder.deleteTree(store.drafts());
+            moveFiles(store.path(), Files.createDirectories(leaving));
+            move(store.repaired(), store.arriving());
+        }
+        if (!Files.exists(store.arriving())) return;
         int number = 1;
-        while (Files.exists(originals.resolve(Integer.toString(number)))) number++;
-        move(store.path(), originals.resolve(Integer.toString(number)));
-        move(store.repaired(), store.path());
+        while (Files.exists(leaving.resolveSibling(Integer.toString(number)))) number++;
+        if (Files.exists(leaving)) move(leaving, leaving.resolveSibling(Integer.toString(number)));
+        moveFiles(store.arriving(), store.path());
+        StoreFolder.deleteTree(store.arriving());
+        FileDisk.syncFolder(store.path());
+    }
+
+    private static void moveFiles(Path from, Path to) throws IOException {
+        for (Path file : new StoreFolder(from).files("*"))
+            if (!Files.isDirectory(file))
+                Files.move(file, to.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        FileDisk.syncFolder(to);
+        FileDisk.syncFolder(from);
     }
 
     private static void move(Path from, Path to) throws IOException {

@@ -24,6 +24,8 @@ public final class StoreScrub implements AutoCloseable {
     private static final long MIN_REST_MILLIS = 60_000;
     private static final long MAX_REST_MILLIS = 24 * 3_600_000;
 
+    private static final long MAX_REPAIR_DELAY_MILLIS = 3_600_000;
+
     /// How often it asks whether the refills are complete.
     private static final long TICK_MILLIS = 1_000;
 
@@ -32,7 +34,7 @@ public final class StoreScrub implements AutoCloseable {
     private final RocksStore store;
     private final StoreFolder folder;
     private final BooleanSupplier isRefilled;
-    private final long repairedAtSeconds;
+    private final BooleanSupplier missesAnotherNode;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final AtomicLong passes = new AtomicLong();
     private final AtomicLong checkedBytes = new AtomicLong();
@@ -41,15 +43,18 @@ public final class StoreScrub implements AutoCloseable {
                     Thread.ofPlatform().name("capstan-scrub").daemon().factory());
     private volatile long bytesPerSecond = DEFAULT_BYTES_PER_SECOND;
     private volatile long passedAtSeconds;
+    private volatile long damagedAtSeconds;
     private boolean hasOriginals;
 
-    public StoreScrub(RocksStore store, BooleanSupplier isRefilled) {
+    public StoreScrub(
+            RocksStore store, BooleanSupplier isRefilled, BooleanSupplier missesAnotherNode) {
+        this.missesAnotherNode = missesAnotherNode;
         this.store = store;
         this.isRefilled = isRefilled;
         folder = store.folder();
         hasOriginals = Files.exists(folder.originals());
         passedAtSeconds = folder.read(StoreFolder.Note.SCRUBBED_AT);
-        repairedAtSeconds = folder.read(StoreFolder.Note.REPAIRED_AT);
+        damagedAtSeconds = folder.read(StoreFolder.Note.REPAIRED_AT);
     }
 
     public void start() {
@@ -74,8 +79,8 @@ public final class StoreScrub implements AutoCloseable {
         return passedAtSeconds;
     }
 
-    public long repairedAtSeconds() {
-        return repairedAtSeconds;
+    public long damagedAtSeconds() {
+        return damagedAtSeconds;
     }
 
     private void run() {
@@ -109,7 +114,7 @@ public final class StoreScrub implements AutoCloseable {
             if (rate == 0 || !waits(file.bytes() * 1_000 / rate)) return;
             if (file.check() == TableFile.Health.SOUND) checkedBytes.addAndGet(file.bytes());
             else if (isInUse(file)) {
-                store.report(folder.damaged("the scrub cannot verify " + file.path()));
+                report(file);
                 return;
             }
             folder.write(StoreFolder.Note.SCRUBBED_FILE, file.number());
@@ -118,6 +123,23 @@ public final class StoreScrub implements AutoCloseable {
         passedAtSeconds = Instant.now().getEpochSecond();
         folder.write(StoreFolder.Note.SCRUBBED_AT, passedAtSeconds);
         passes.incrementAndGet();
+    }
+
+    /// The repair stops all replicas of this node, and nobody has needed the damaged rows so far.
+    private void report(TableFile file) {
+        RuntimeException damage = folder.damaged("the scrub cannot verify " + file.path());
+        damagedAtSeconds = Instant.now().getEpochSecond();
+        for (long waited = 0;
+                waited < MAX_REPAIR_DELAY_MILLIS && missesAnotherNode.getAsBoolean();
+                waited += TICK_MILLIS) {
+            if (waited == 0)
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "{0}; the repair waits until all nodes are up, for at most an hour",
+                        damage.getMessage());
+            if (!waits(TICK_MILLIS)) return;
+        }
+        store.report(damage);
     }
 
     /// A compaction may have deleted it meanwhile.

@@ -19,10 +19,13 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The store has an old file, and a new one that overwrites some of its rows and deletes others.
 @Tag("slow")
@@ -113,7 +116,7 @@ class StoreRepairTest {
         }
         StoreRepair.ifSuspect(folder);
         assertThat(unreliableKeys()).isBetween(1, 80);
-        assertThat(folder.resolveSibling("store.damaged/1").resolve(file.getFileName())).exists();
+        assertThat(folder.resolve("damaged/1").resolve(file.getFileName())).exists();
     }
 
     @Test
@@ -156,22 +159,32 @@ class StoreRepairTest {
         assertThat(unreliableKeys()).isZero();
     }
 
-    @Test
-    void aRepairThatCrashedBetweenItsRenamingsIsFinished() throws Exception {
-        Files.move(folder, new StoreFolder(folder).repaired());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRepairThatCrashedBetweenItsRenamingsIsFinished(boolean hasBegunToArrive)
+            throws Exception {
+        var store = new StoreFolder(folder);
+        Path sound = Files.move(folder, root.resolve("sound"));
         Files.createDirectory(folder);
+        if (hasBegunToArrive) Files.move(sound.resolve("CURRENT"), folder.resolve("CURRENT"));
+        else Files.writeString(folder.resolve("CURRENT"), "of the damaged store");
+        Files.move(sound, hasBegunToArrive ? store.arriving() : store.repaired());
+        assertThat(StoreRepair.isDue(folder)).isTrue();
         StoreRepair.ifSuspect(folder);
         assertThat(unreliableKeys()).isZero();
     }
 
     @Test
-    void theScrubFindsDamageThatNobodyReads() throws Exception {
+    void theScrubFindsDamageThatNobodyReadsAndWaitsForAbsentNodes() throws Exception {
+        var questions = new AtomicInteger();
         try (RocksStore store = open();
-                var scrub = new StoreScrub(store, () -> false)) {
+                var scrub =
+                        new StoreScrub(store, () -> false, () -> questions.incrementAndGet() < 2)) {
             flip(newest("*.sst"), 20_000);
             scrub.start();
             assertThat(store.failure().get(1, TimeUnit.MINUTES))
                     .isInstanceOf(KvStore.Damaged.class);
+            assertThat(questions).hasValue(2);
             assertThat(scrub.checkedBytes()).isEqualTo(store.tableFiles().getFirst().bytes());
         }
     }
