@@ -187,6 +187,10 @@ public final class LiveCluster implements AutoCloseable {
         return status.replicas(addressAmong(adminPorts, number));
     }
 
+    boolean isRefilled(int number) throws InterruptedException {
+        return status.isRefilled(addressAmong(adminPorts, number));
+    }
+
     @Override
     public void close() {
         nodes.forEach(NodeProcess::close);

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Reads the state of a node's replicas from its `/status` page.
+/// Reads the state of a node's replicas from its admin port.
 final class NodeStatusReader {
     private static final Duration PATIENCE = Duration.ofMillis(800);
 
@@ -34,14 +34,29 @@ final class NodeStatusReader {
 
     /// The replicas; empty if the node did not answer.
     Optional<List<ReplicaStatus>> replicas(Address admin) throws InterruptedException {
+        try {
+            return page(admin, "/status").map(NodeStatusReader::read);
+        } catch (MalformedJson e) {
+            return Optional.empty();
+        }
+    }
+
+    /// Whether the node answers, and has no damaged replica left.
+    boolean isRefilled(Address admin) throws InterruptedException {
+        return page(admin, "/metrics").stream()
+                .flatMap(String::lines)
+                .anyMatch(line -> line.matches("capstan_storage_awaited_refills\\b.* 0(\\.0)?"));
+    }
+
+    private Optional<String> page(Address admin, String path) throws InterruptedException {
         HttpRequest request =
-                HttpRequest.newBuilder(URI.create("http://" + admin + "/status"))
+                HttpRequest.newBuilder(URI.create("http://" + admin + path))
                         .timeout(PATIENCE)
                         .build();
         try {
             HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-            return answer.statusCode() == 200 ? Optional.of(read(answer.body())) : Optional.empty();
-        } catch (IOException | MalformedJson e) {
+            return answer.statusCode() == 200 ? Optional.of(answer.body()) : Optional.empty();
+        } catch (IOException e) {
             return Optional.empty();
         }
     }

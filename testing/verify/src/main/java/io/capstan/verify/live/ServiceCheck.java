@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 ///
 /// 1. During a fault, a node that reaches a majority is never without service for longer than the
 ///    bound. Dropped large packets are only measured.
-/// 2. After a fault every node serves again, and none has exited.
+/// 2. After a fault every node serves again, none has exited, and damaged replicas are refilled.
 /// 3. No acknowledged transfer is lost, and none takes effect in part or twice.
 final class ServiceCheck {
     /// A fault outlasts the bound by this much, so that its end cannot be what restores the
@@ -34,6 +34,8 @@ final class ServiceCheck {
     private static final int CALM_TRANSFERS = 8;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration REFILL_POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final RunSettings settings;
     private final Duration bound;
@@ -140,7 +142,21 @@ final class ServiceCheck {
         // A rule that has met no packet has tested nothing, and does not count as a fault.
         if (dropped > 0 || kind.lane() != FaultKind.Lane.NETWORK)
             ended.accept(new FaultInterval(kind, name, fault.nodes(), from, until, effect));
-        return recovers;
+        return recovers
+                && (kind != FaultKind.DAMAGE || awaitRefill(fault.nodes().getFirst(), name));
+    }
+
+    /// Transfers through a node prove nothing about its own replicas.
+    private boolean awaitRefill(int node, String fault) throws InterruptedException {
+        long until = clock.now() + settings.recoveryTimeout().toNanos();
+        while (!cluster.isRefilled(node)) {
+            if (clock.now() > until) {
+                outages.add("after " + fault + ", n" + node + " has not refilled its replicas");
+                return false;
+            }
+            Thread.sleep(REFILL_POLL_INTERVAL);
+        }
+        return true;
     }
 
     private boolean mustServe(int node, FaultKind kind, ActiveFault fault) {
