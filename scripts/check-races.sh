@@ -42,7 +42,7 @@ explore() { # METHOD FOLDER: classes in the folder replace those of the product
     mkdir -p "$2"
     timeout --foreground -s KILL $((60 + schedules / 4)) "$jdk/bin/java" "${jvm_common[@]}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -agentpath:"$jdk/libjvmti.so" \
         -javaagent:"$(jars_named fray-instrumentation-agent)" -cp "$2:$reports/classes:$product:$fray" org.pastalab.fray.core.MainKt \
-        --run-config cli --clazz "$class" --method "$1" --scheduler pos --no-reset-class-loader --no-ignore-timed-block \
+        --run-config cli --clazz "$class" --method "$1" --scheduler pos --memory --no-reset-class-loader --no-ignore-timed-block \
         --iter "$schedules" --output "$2/fray" >"$2/output" 2>&1
 }
 

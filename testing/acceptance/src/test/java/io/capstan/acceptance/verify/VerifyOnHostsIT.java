@@ -47,7 +47,7 @@ class VerifyOnHostsIT {
 
         assertThat(file).hasContent("synced");
         Path relative = Path.of("").toAbsolutePath().relativize(cluster.node(1).data());
-        assertThat(host.shell("cat '" + relative + "/file'")).isEqualTo("synced");
+        assertThat(host.shell("cat '" + relative + "/file'")).isEqualTo("synced\n");
     }
 
     @Test
