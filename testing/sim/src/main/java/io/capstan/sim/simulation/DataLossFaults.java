@@ -49,6 +49,7 @@ final class DataLossFaults {
 
     private int damagedPlace;
     private int secondDamagedPlace;
+    private boolean isStoreDamaged;
     private int repairs;
     private int replacementNodes;
     private int failedSyncs;
@@ -180,6 +181,7 @@ final class DataLossFaults {
     }
 
     private void nodeReplaced(NodeId lost, SimNode replacement, String how) {
+        isStoreDamaged = false;
         repairs--;
         damagedPlace = 0;
         world.logEvent(replacement.place(), "has replaced " + lost + how);
@@ -235,7 +237,23 @@ final class DataLossFaults {
                 });
     }
 
+    /// A young log rebuilds a state by itself, so only repeated damage reaches the other refills
+    /// often.
+    private void forgetHealedStores() {
+        if (!isStoreDamaged
+                || isRepairing()
+                || !world.nodes().stream()
+                        .allMatch(node ->
+                                node.isUp() && node.hasServed() && node.host().isRefilled()))
+            return;
+        isStoreDamaged = false;
+        damagedPlace = 0;
+        secondDamagedPlace = 0;
+        corruptReplicas.clear();
+    }
+
     void damageStore(Fault fault) {
+        forgetHealedStores();
         Randomness random = new Randomness(fault.parameter());
         applyIfTolerated(
                 world.node(fault.target()),
@@ -248,6 +266,7 @@ final class DataLossFaults {
 
     /// The run must not count as repaired before the node has reported its replicas.
     private void damage(SimNode node, Bytes prefix, long scrubNanos, Randomness random) {
+        isStoreDamaged = true;
         BadBlock.draw(node.devices().store(), prefix, random)
                 .ifPresent(block -> node.damageStore(block, scrubNanos));
         repairs++;
