@@ -93,7 +93,7 @@ public final class DoctorCommand implements Callable<Integer> {
                         named,
                         server::credentials,
                         this::print);
-        new JobFolderChecks(server::credentials, this::print).run(requirements.jobFolders(), nodes);
+        new SetUpChecks(server::credentials, this::print).run(requirements.jobFolders(), nodes);
         return failed ? ExitCode.FAILED : ExitCode.OK;
     }
 

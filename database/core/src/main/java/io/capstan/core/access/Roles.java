@@ -16,6 +16,9 @@ public final class Roles {
     /// The attribute of a role that has only its own grants, whatever it is a member of.
     public static final String NO_INHERIT = "noinherit";
 
+    /// The attribute of a role whose members do not inherit its [Grant#EVERYTHING].
+    public static final String SOLE_SUPERUSER = "sole superuser";
+
     /// Followed by a role's name: the attribute of a member who may grant that membership.
     public static final String ADMIN_OF = "admin of ";
 
@@ -51,7 +54,19 @@ public final class Roles {
 
     /// The role itself, and those whose grants it has.
     public List<Role> withEffective(String name) {
-        return reachable(byName, name, role -> !attributes(role.name()).containsKey(NO_INHERIT));
+        return reachable(byName, name, role -> !attributes(role.name()).containsKey(NO_INHERIT))
+                .stream()
+                .map(role -> role.name().equals(name) ? role : asInherited(role))
+                .toList();
+    }
+
+    private Role asInherited(Role role) {
+        return attributes(role.name()).containsKey(SOLE_SUPERUSER)
+                ? role.withGrants(
+                        role.grants().stream()
+                                .filter(grant -> !grant.equals(Grant.EVERYTHING))
+                                .toList())
+                : role;
     }
 
     /// Ordered by name.

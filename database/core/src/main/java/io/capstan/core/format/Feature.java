@@ -223,6 +223,10 @@ public enum Feature {
     /// The rows that say which jobs stand still. An older node would not remove them.
     STANDSTILLS(15),
 
+    /// The marks of SQL databases, objects and roles to which the rules of earlier releases do not
+    /// apply. An older node would ignore them.
+    CURRENT_SQL_RULES(15),
+
     /// A replica whose state is damaged asks its peers for theirs. An older node would not answer.
     STATE_FETCHES(15);
 

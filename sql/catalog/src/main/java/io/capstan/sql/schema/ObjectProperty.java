@@ -28,6 +28,9 @@ public enum ObjectProperty {
 
     /// The [Bindings] of a routine's defaults or a policy's WITH CHECK.
     INPUT_BINDINGS(56),
+
+    /// `on` or `off` for the [EarlierRules] of an object, or of the database under the oid 0.
+    EARLIER_RULES(57),
     /// The oids of the foreign keys, from or to the table, that writes to it do not enforce.
     DISABLED_FOREIGN_KEYS(2);
 

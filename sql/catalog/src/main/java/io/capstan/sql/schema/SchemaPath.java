@@ -25,7 +25,9 @@ public final class SchemaPath {
 
     /// The search path for a name that earlier releases left to users. A temporary schema that
     /// comes after `pg_catalog` stays there: that is how a function keeps its caller's tables out.
-    public static List<String> withSystemSchemasLast(List<String> path) {
+    /// So does a schema whose object is younger than the built-in one.
+    public static List<String> forLaterBuiltIn(
+            String object, List<String> path, SqlCatalog catalog) {
         int system = path.indexOf(SYSTEM_SCHEMA);
         List<String> first = new ArrayList<>();
         List<String> last = new ArrayList<>();
@@ -34,7 +36,9 @@ public final class SchemaPath {
             boolean yields =
                     name.equals(SYSTEM_SCHEMA)
                             || name.equals("information_schema")
-                            || (i > system && SchemaDefinition.namesTemporary(name));
+                            || (i > system
+                                    && (SchemaDefinition.namesTemporary(name)
+                                            || !EarlierRules.hidesBuiltIn(catalog, name, object)));
             (yields ? last : first).add(name);
         }
         first.addAll(last);

@@ -60,6 +60,10 @@ public final class SqlCatalog {
         return index.has(By.CLASS, CatalogIndex.keyOf(SchemaObject.class));
     }
 
+    boolean hasRelations() {
+        return index.has(By.CLASS, CatalogIndex.keyOf(RelationDefinition.class));
+    }
+
     public List<SchemaObject> objects() {
         return objects(SchemaObject.class);
     }

@@ -8,6 +8,8 @@ import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.notification.Inbox;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,20 @@ public interface KvDatabase {
 
     /// Fails with `UNSUPPORTED` unless the cluster uses the feature. `what` names it for people.
     void require(Feature feature, String what);
+
+    /// Whether [#require] passes. It fails if the cluster cannot be asked.
+    default boolean allows(Feature feature) {
+        try {
+            require(feature, "this SQL object");
+            return true;
+        } catch (KvException refused) {
+            if (refused.kind() != KvException.Kind.UNSUPPORTED) throw refused;
+            return false;
+        } catch (SqlException refused) {
+            if (refused.state() != SqlState.FEATURE_NOT_SUPPORTED) throw refused;
+            return false;
+        }
+    }
 
     /// Never waits. It is true once [#require] has passed.
     boolean isKnownToAllow(Feature feature);

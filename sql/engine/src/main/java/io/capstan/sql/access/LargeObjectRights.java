@@ -63,17 +63,10 @@ public record LargeObjectRights(LargeObjects objects, SessionAccess access) {
         }
     }
 
-    /// As for other objects, a dump loads without the roles of its source.
     public void run(Command.SetLargeObjectOwner set, Consumer<Notice> notices) {
         LargeObject object = lock(set.oid(), this::requireOwner);
-        String role = access.find(set.owner()).orElse(null);
-        if (role == null) {
-            notices.accept(
-                    Notice.of(
-                            "the owner stays the same: "
-                                    + RoleGraph.undefined(set.owner().name()).getMessage()));
-            return;
-        }
+        String role = access.newOwner(set.owner(), notices).orElse(null);
+        if (role == null) return;
         access.requireMemberOf(role);
         objects.put(
                 object.with(RoleMentions.renamed(object.access(), object.access().owner(), role)));

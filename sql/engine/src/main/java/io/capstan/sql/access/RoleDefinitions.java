@@ -129,6 +129,9 @@ public record RoleDefinitions(SessionAccess access, TypeContext types, Consumer<
     }
 
     private void setSuperuser(String role, boolean on) {
+        if (!on) setAttribute(role, Roles.SOLE_SUPERUSER, null);
+        else if (!graph().isSuperuser(role) && !access.hasEarlierRules())
+            setAttribute(role, Roles.SOLE_SUPERUSER, "");
         RoleChange change =
                 on
                         ? new RoleChange.AddGrant(role, Grant.EVERYTHING)

@@ -1,5 +1,6 @@
 package io.capstan.sql.access;
 
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Need;
@@ -19,6 +20,7 @@ import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.DatabaseAccess;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -144,6 +146,25 @@ public final class SessionAccess {
     /// Whether GRANT and REVOKE mean what they did before cluster version 12.
     public boolean grantsByName() {
         return session.grantsByName();
+    }
+
+    public boolean hasEarlierRules() {
+        return session.transaction().schema().hasEarlierRules();
+    }
+
+    /// The role of OWNER TO. Dumps call the first superuser `postgres`. Under the earlier rules, a
+    /// role that does not exist gives only a notice.
+    public Optional<String> newOwner(RoleName name, Consumer<Notice> notices) {
+        SqlException undefined = RoleGraph.undefined(name.name());
+        if (name.kind() == RoleName.Kind.PUBLIC) throw undefined;
+        Optional<String> role = find(name);
+        if (role.isPresent()) return role;
+        if (hasEarlierRules()) {
+            notices.accept(Notice.of("the owner stays the same: " + undefined.getMessage()));
+            return role;
+        }
+        if (name.name().equals("postgres")) return Optional.of(RoleGraph.FIRST);
+        throw undefined;
     }
 
     /// For the user of another session. Every name that is no role is a superuser of an insecure

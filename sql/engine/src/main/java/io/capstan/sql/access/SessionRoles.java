@@ -21,7 +21,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The roles as one session sees them: those of the cluster, with the changes of its open
-/// transaction. These reach the cluster, all or none, just before the transaction commits.
+/// transaction. These reach the cluster, all or none, just before the transaction commits, and are
+/// taken back if it does not.
 public final class SessionRoles {
     /// With more changes in one transaction, a statement fails with 54000.
     private static final int MAX_PENDING = 100_000;
@@ -173,16 +174,29 @@ public final class SessionRoles {
         }
     }
 
-    /// Returns the roles that are gone now.
-    public List<String> commit() {
+    /// What a commit has done to the roles.
+    public record Committed(List<String> dropped, List<RoleChange> undo) {
+        public static final Committed NOTHING = new Committed(List.of(), List.of());
+    }
+
+    public Committed commit() {
         List<RoleChange> changes = pending.stream().map(Pending::change).toList();
+        Roles after = newest().roles();
+        List<RoleChange> undo = RoleDifference.between(after, Objects.requireNonNull(base));
         rollbackTo(Long.MIN_VALUE);
+        apply(changes);
+        return new Committed(
+                changes.stream()
+                        .filter(RoleChange.Drop.class::isInstance)
+                        .map(RoleChange::role)
+                        .toList(),
+                undo);
+    }
+
+    /// At once, and outside any transaction.
+    public void apply(List<RoleChange> changes) {
         if (policy != null) policy.change(changes);
         else stored.change(database(), roles -> edited(roles, changes));
-        return changes.stream()
-                .filter(RoleChange.Drop.class::isInstance)
-                .map(RoleChange::role)
-                .toList();
     }
 
     private static Roles edited(Roles roles, List<RoleChange> changes) {

@@ -135,6 +135,7 @@ public final class DdlStatements {
             case Ddl.CommentOnColumn comment -> new Comments(edit).set(comment);
         }
         TypeRules.checkSizes(edit.changes());
+        new RuleChanges(edit).markNewNames();
         new TypeMentions(edit, edit.namesBefore()).update();
         new StorageUpdate(edit).run();
         new Comments(edit).removeOrphans();

@@ -49,23 +49,17 @@ record Owners(SchemaEdit edit) {
                             roles(reassign.roles(), "reassign ownership of"),
                             access().resolve(reassign.owner()));
             case AccessDdl.RenameRole rename -> renameRole(rename.role(), rename.newName());
+            case AccessDdl.SetEarlierRules rules -> new RuleChanges(edit).set(rules.isOn());
             case AccessDdl.ForgetRoles forget -> forget.roles().forEach(this::forget);
             case AccessDdl.DropOwned drop -> dropOwned(roles(drop.roles(), "drop"), drop.cascade());
         }
     }
 
-    /// Empty, after a notice, if there is no such role. So a dump loads without the roles of its
-    /// source.
+    /// Empty, after a notice, if the owner stays the same.
     Optional<String> newOwner(RoleName name) {
-        if (name.kind() == RoleName.Kind.PUBLIC) throw RoleGraph.undefined(name.name());
-        Optional<String> role = access().find(name);
-        if (role.isPresent() && edit.allowsNewFormats()) return role;
-        edit.notice(
-                Notice.of(
-                        "the owner stays the same: "
-                                + (role.isEmpty()
-                                        ? RoleGraph.undefined(name.name()).getMessage()
-                                        : "owners need cluster version 12")));
+        Optional<String> role = access().newOwner(name, edit::notice);
+        if (role.isEmpty() || edit.allowsNewFormats()) return role;
+        edit.notice(Notice.of("the owner stays the same: owners need cluster version 12"));
         return Optional.empty();
     }
 

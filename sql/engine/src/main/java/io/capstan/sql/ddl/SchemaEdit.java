@@ -18,7 +18,6 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TablePartitions;
-import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
@@ -165,16 +164,7 @@ final class SchemaEdit {
     }
 
     boolean allows(Feature feature) {
-        try {
-            database().store().require(feature, "this SQL object");
-            return true;
-        } catch (KvException refused) {
-            if (refused.kind() != KvException.Kind.UNSUPPORTED) throw refused;
-            return false;
-        } catch (SqlException refused) {
-            if (refused.state() != SqlState.FEATURE_NOT_SUPPORTED) throw refused;
-            return false;
-        }
+        return database().store().allows(feature);
     }
 
     /// The names as they were when the statement began.

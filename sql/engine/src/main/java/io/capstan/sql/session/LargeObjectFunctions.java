@@ -223,7 +223,10 @@ record LargeObjectFunctions(Arguments call, SessionContext context, LargeObjects
         boolean isPast = context.transaction().readsThePast() && !context.access().isSuperuser();
         rights().require(object, privilege);
         if (isPast)
-            objects.newest(object.oid()).ifPresent(today -> rights().require(today, privilege));
+            objects.newest(object.oid())
+                    .ifPresentOrElse(
+                            today -> rights().require(today, privilege),
+                            () -> rights().requireOwner(object));
     }
 
     private LargeObjectRights rights() {

@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.schema.EarlierRules;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.SettingDefinition;
 import io.capstan.sql.session.setting.Settings;
@@ -40,12 +41,24 @@ record SettingCommands(SessionContext context) {
 
     /// Shows one setting, or all if `name` is null.
     Plan show(@Nullable String name) {
+        if (EarlierRules.SETTING.equalsIgnoreCase(name))
+            return new Plan.Described(
+                    Plan.textColumns(EarlierRules.SETTING),
+                    Optional.empty(),
+                    _ -> showEarlierRules());
         var columns =
                 name == null
                         ? Plan.textColumns("name", "setting", "description")
                         : Plan.textColumns(Settings.canonicalName(name));
         return new Plan.Described(
                 columns, Optional.empty(), _ -> StatementResult.of("SHOW", rows(name)));
+    }
+
+    private StatementResult showEarlierRules() {
+        context.transaction().verifyCatalog();
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        rows.add(new Object[] {context.access().hasEarlierRules() ? "on" : "off"});
+        return StatementResult.of("SHOW", rows);
     }
 
     List<SystemSession.Setting> all() {

@@ -1,19 +1,24 @@
 package io.capstan.sql.session;
 
 import io.capstan.sql.access.SessionAccess;
+import io.capstan.sql.ddl.DdlStatements;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.schema.EarlierRules;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.system.SystemSession.StoredSetting;
 import io.capstan.sql.table.transaction.DatabaseAccess;
 import io.capstan.sql.table.transaction.StoredLocale;
 import io.capstan.sql.table.transaction.StoredSettings;
 import io.capstan.sql.table.transaction.StoredSettings.Entry;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TextFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +34,10 @@ record StoredSettingCommands(SessionContext context) {
 
     void run(Command.StoreSetting command) {
         context.requireReadWrite(command.tag());
+        if (EarlierRules.SETTING.equalsIgnoreCase(writtenName(command))) {
+            setEarlierRules(command);
+            return;
+        }
         String role = role(command);
         String database = command.database();
         var place = new StoredSettings(database);
@@ -45,6 +54,36 @@ record StoredSettingCommands(SessionContext context) {
                 .ifPresent(policy ->
                         policy.auditSchemaChange(describe(role, database, name, value != null)));
         place.change(context.transaction(), edit(role, name, value));
+    }
+
+    /// It is part of the catalog, so that open sessions and feeds follow it too.
+    private void setEarlierRules(Command.StoreSetting command) {
+        if (command.role() != null
+                || command.fromCurrent()
+                || !context.database().name().equals(command.database()))
+            throw Settings.onlyOfDatabase(EarlierRules.SETTING);
+        if (!context.access().isSuperuser())
+            throw context.access().denial("must be superuser to set " + EarlierRules.SETTING);
+        boolean isOn =
+                command.change() instanceof Command.Set set
+                        && !set.values().isEmpty()
+                        && (boolean)
+                                TextFormat.parse(
+                                        SqlType.BOOL,
+                                        SettingCommands.value(set),
+                                        context.functions());
+        var _ =
+                DdlStatements.run(
+                        new AccessDdl.SetEarlierRules(isOn),
+                        context,
+                        context.access(),
+                        context.settings()::notice);
+    }
+
+    private static @Nullable String writtenName(Command.StoreSetting command) {
+        return command.change() instanceof Command.Set set
+                ? set.name()
+                : ((Command.Reset) command.change()).name();
     }
 
     private String role(Command.StoreSetting command) {
@@ -74,10 +113,7 @@ record StoredSettingCommands(SessionContext context) {
 
     /// Null for RESET ALL.
     private static @Nullable String name(Command.StoreSetting command) {
-        String name =
-                command.change() instanceof Command.Set set
-                        ? set.name()
-                        : ((Command.Reset) command.change()).name();
+        String name = writtenName(command);
         return name == null ? null : Settings.canonicalName(name);
     }
 

@@ -2,11 +2,13 @@ package io.capstan.sql.session;
 
 import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
@@ -235,12 +237,17 @@ final class TransactionState {
             started.quorumWrites().noteOtherWrites();
         tableLocks.verify();
         advisoryLocks.verifyFor(started, isInBlock());
-        List<String> droppedRoles = roles.beforeCommit();
-        if (notifications.pending().isEmpty()) commitStore();
-        else notifications.commit(started, this::commitStore);
+        SessionRoles.Committed changedRoles = roles.beforeCommit();
+        try {
+            if (notifications.pending().isEmpty()) commitStore();
+            else notifications.commit(started, this::commitStore);
+        } catch (KvException | SqlException failure) {
+            if (started != null) roles.afterFailure(changedRoles, failure);
+            throw failure;
+        }
         boolean hasRevoked = revokes;
         end(true);
-        roles.afterCommit(droppedRoles);
+        roles.afterCommit(changedRoles.dropped());
         if (hasRevoked) Revocations.announce(roles.context());
     }
 

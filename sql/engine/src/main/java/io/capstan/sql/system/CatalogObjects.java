@@ -194,7 +194,9 @@ record CatalogObjects(
             path.add(
                     !path.isEmpty() && SchemaDefinition.namesTemporary(path.getFirst()) ? 1 : 0,
                     PG_CATALOG.name());
-        return LaterBuiltIns.hasRelation(relation) ? SchemaPath.withSystemSchemasLast(path) : path;
+        return LaterBuiltIns.hasRelation(relation)
+                ? SchemaPath.forLaterBuiltIn(relation, path, catalog)
+                : path;
     }
 
     private Optional<RelationInfo> relation(String schemaName, String name) {

@@ -131,7 +131,8 @@ record FunctionInfo(
     /// Whether its name alone may mean a user's routine instead.
     boolean yieldsToRoutine(CatalogObjects objects) {
         return LaterBuiltIns.hasFunction(signature)
-                && RoutineInfo.named(objects, QualifiedName.of(name(), 0)).findAny().isPresent();
+                && RoutineInfo.named(objects, QualifiedName.of(name(), 0))
+                        .anyMatch(RoutineInfo::hidesLaterBuiltIns);
     }
 
     boolean isNamed(QualifiedName name) {

@@ -8,6 +8,7 @@ import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
+import io.capstan.sql.schema.EarlierRules;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.RoutineDefinition.Parameter;
 import io.capstan.sql.schema.RoutineOptions;
@@ -92,7 +93,12 @@ record RoutineInfo(CatalogObjects objects, RoutineDefinition definition) impleme
 
     private Stream<FunctionDefinition> builtInNamesakes() {
         return objects.session().functionCatalog().overloads(name()).stream()
-                .filter(builtIn -> !LaterBuiltIns.hasFunction(builtIn.signature()));
+                .filter(builtIn ->
+                        !hidesLaterBuiltIns() || !LaterBuiltIns.hasFunction(builtIn.signature()));
+    }
+
+    boolean hidesLaterBuiltIns() {
+        return EarlierRules.hidesBuiltIn(objects.catalog(), oid());
     }
 
     boolean isVisible() {

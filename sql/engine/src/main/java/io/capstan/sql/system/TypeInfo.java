@@ -53,7 +53,7 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
         boolean isLater =
                 LaterBuiltIns.hasType(name)
                         || path.stream().anyMatch(each -> SystemTypes.find(each, name).isPresent());
-        return (isLater ? SchemaPath.withSystemSchemasLast(path) : path)
+        return (isLater ? SchemaPath.forLaterBuiltIn(name, path, objects.catalog()) : path)
                 .stream()
                         .flatMap(each -> inSchema(objects, each, name).stream())
                         .findFirst()

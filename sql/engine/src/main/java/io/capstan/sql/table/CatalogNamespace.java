@@ -20,6 +20,7 @@ import io.capstan.sql.relation.UserTypes;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.schema.CollationDefinition;
+import io.capstan.sql.schema.EarlierRules;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -54,8 +55,9 @@ import org.jspecify.annotations.Nullable;
 /// Resolves names in one catalog with one search path. A plan is valid for as long as its session
 /// uses the same instance.
 ///
-/// `pg_catalog` comes first unless the search path gives it a place, but last for [LaterBuiltIns].
-/// Key-value tables appear in the schema `public`, unless a SQL relation has their name.
+/// `pg_catalog` comes first unless the search path gives it a place, but older objects hide
+/// [LaterBuiltIns]. Key-value tables appear in the schema `public`, unless a SQL relation has their
+/// name.
 public final class CatalogNamespace implements Namespace {
     public static final String SYSTEM_SCHEMA = "pg_catalog";
 
@@ -292,7 +294,7 @@ public final class CatalogNamespace implements Namespace {
         if (isSystemSchema(schema)) return builtIns.relation(schema, name);
         if (schema != null) return definition(schema, name).map(this::relation);
         if (LaterBuiltIns.hasRelation(name))
-            return pathForLaterNames().flatMap(each -> lookUp(each, name).stream()).findFirst();
+            return pathForLaterName(name).flatMap(each -> lookUp(each, name).stream()).findFirst();
         Optional<Relation> found =
                 searchesTemporaryFirst()
                         ? relation(SchemaDefinition.TEMPORARY_ALIAS, name)
@@ -304,11 +306,11 @@ public final class CatalogNamespace implements Namespace {
         return found;
     }
 
-    private Stream<String> pathForLaterNames() {
+    private Stream<String> pathForLaterName(String name) {
         List<String> path = new ArrayList<>(relationSearchPath());
         if (!path.contains(SYSTEM_SCHEMA))
             path.add(searchesTemporaryFirst() ? 1 : 0, SYSTEM_SCHEMA);
-        return SchemaPath.withSystemSchemasLast(path).stream();
+        return SchemaPath.forLaterBuiltIn(name, path, catalog).stream();
     }
 
     @Override
@@ -331,7 +333,7 @@ public final class CatalogNamespace implements Namespace {
     @Override
     public Optional<SqlType> typeBeforeBuiltIns(String name) {
         if (!isForStoredText && LaterBuiltIns.hasType(name))
-            return pathForLaterNames()
+            return pathForLaterName(name)
                     .takeWhile(schema -> !schema.equals(SYSTEM_SCHEMA))
                     .flatMap(schema -> type(schema, name).stream())
                     .findFirst();
@@ -355,7 +357,8 @@ public final class CatalogNamespace implements Namespace {
                         !type.is(SqlType.RECORD)
                                 && catalog.types().entryOf(type).orElse(null)
                                         instanceof TypeDefinition own
-                                && objects.byFullName().test(own))
+                                && objects.byFullName().test(own)
+                                && EarlierRules.hidesBuiltIn(catalog, own.oid()))
                 .findFirst();
     }
 

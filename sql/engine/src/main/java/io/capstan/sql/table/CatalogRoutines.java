@@ -9,6 +9,7 @@ import io.capstan.sql.function.UserAggregate;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.Aggregation;
+import io.capstan.sql.schema.EarlierRules;
 import io.capstan.sql.schema.FunctionReference;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -80,7 +81,8 @@ public record CatalogRoutines(SqlCatalog catalog, FunctionCatalog builtIns, bool
                 IntStream.range(0, passed.size())
                         .filter(i -> passed.get(i).mode().isOutput())
                         .boxed()
-                        .toList());
+                        .toList(),
+                EarlierRules.hidesBuiltIn(catalog, routine.oid()));
     }
 
     private FunctionBody body(RoutineDefinition routine, UserRoutine.Identity identity) {

@@ -42,7 +42,7 @@ final class LaterBuiltInsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {13, 14})
+    @ValueSource(ints = {13, 14, 15})
     void whatTheReleaseStoredKeepsItsMeaning(int version) throws IOException {
         db.store().setClusterVersion(version);
         for (String line : read("stored.txt").lines().toList()) {
@@ -70,6 +70,7 @@ final class LaterBuiltInsTest {
 
     @Test
     void itsSchemaChoosesTheBuiltInFunctionAlsoInADefinition() {
+        db.store().setClusterVersion(14);
         String hash = db.rows("select hashtextextended('a', 0)").getFirst();
         db.execute("create table t (a text, h bigint default hashtextextended('a', 0))");
         String shown = "select pg_get_expr(adbin, adrelid) from pg_attrdef";
@@ -85,6 +86,7 @@ final class LaterBuiltInsTest {
 
     @Test
     void aDefinitionKeepsTheBuiltInsThatAUserHidesLater() {
+        db.store().setClusterVersion(14);
         String query =
                 "select hashtextextended('a', 0) <> 1 a, '<a/>'::xml is document b, wal_records from pg_stat_wal";
         db.execute("create view v as " + query);
@@ -99,6 +101,7 @@ final class LaterBuiltInsTest {
 
     @Test
     void theSignatureOfAFunctionNamesAHiddenTypeWithItsSchema() {
+        db.store().setClusterVersion(14);
         db.execute("create function f(a xml[]) returns xml return a[1]");
         String signature = "select oid::regprocedure from pg_proc where proname = 'f'";
         assertThat(db.rows(signature)).containsExactly("f(xml[])");

@@ -2,6 +2,7 @@ package io.capstan.sql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +87,37 @@ class WhoseRightsTest {
                 """);
         root.execute(command);
         assertThat(root.rows("show search_path")).doesNotContain("ann");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "create role temporary_admin login superuser role ann",
+                "drop role staff",
+                "alter role staff rename to crew",
+                "alter role staff nosuperuser login connection limit 3",
+                "revoke staff from bob; grant bob to staff"
+            })
+    void aFailedCommitLeavesTheRolesAsTheyWere(String change) {
+        root.execute(
+                "create role bob; create role staff superuser createdb admin bob; insert into cards values (2)");
+        String roles =
+                "select r::text from pg_roles r union all select m::text from pg_auth_members m order by 1";
+        List<String> before = root.rows(roles);
+        String skew =
+                "begin isolation level serializable; update cards set name = (select max(name) || 'x' from cards) where id = ";
+        root.execute(skew + "1; " + change);
+        ann.execute(skew + "2; commit");
+        assertThat(root.outcome("commit")).isEqualTo("40001");
+        assertThat(root.rows(roles)).isEqualTo(before);
+    }
+
+    @Test
+    void onlyItsOwnerReadsADeletedLargeObject() {
+        root.execute("select lo_from_bytea(9, 'secret'); grant select on large object 9 to ann");
+        String begin = beginBefore("revoke select on large object 9 from ann; select lo_unlink(9)");
+        assertThat(ann.outcome(begin + "select lo_get(9)")).isEqualTo("42501");
+        assertThat(root.rows(begin + "select length(lo_get(9))")).containsExactly("6");
     }
 
     @Test

@@ -92,6 +92,14 @@ public sealed interface AccessDdl extends Ddl.Open {
         }
     }
 
+    /// ALTER DATABASE ... SET capstan.earlier_rules.
+    record SetEarlierRules(boolean isOn) implements AccessDdl {
+        @Override
+        public String command() {
+            return "ALTER DATABASE";
+        }
+    }
+
     /// DROP OWNED.
     record DropOwned(List<RoleName> roles, boolean cascade) implements AccessDdl {
         @Override

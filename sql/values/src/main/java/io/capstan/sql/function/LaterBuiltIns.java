@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The built-in objects that release 0.3 lacked. Users may have made their own under these names,
-/// so a name without a schema finds the built-in one last. `LaterBuiltInsTest` fails if a new one
-/// is missing here.
+/// which a name without a schema then finds first. `LaterBuiltInsTest` fails if a new one is
+/// missing here.
 public final class LaterBuiltIns {
     /// With its parameters if 0.3 had other functions of that name.
     private static final Set<String> FUNCTIONS =

@@ -70,11 +70,28 @@ public record RoutineMatch(UserRoutine routine, List<Integer> positions, boolean
                         List.of(new Signature.Part("", new DeclaredType.Concrete(SqlType.VOID)))));
     }
 
-    /// The routine that a call means. Empty if that is a built-in one, or if none fits. Any routine
-    /// that fits comes before the [LaterBuiltIns].
+    /// The routine that a call means. Empty if that is a built-in one, or if none fits. A routine
+    /// that is older than the [LaterBuiltIns] comes before them whenever it fits.
     ///
     /// @param schemas the routines of that name in each schema of the search path
     public static Optional<RoutineMatch> best(
+            List<FunctionDefinition> builtIn,
+            List<List<UserRoutine>> schemas,
+            Shape shape,
+            List<SqlType> arguments,
+            Supplier<SqlException> ambiguous) {
+        if (schemas.stream().flatMap(List::stream).anyMatch(UserRoutine::hidesLaterBuiltIns)) {
+            List<FunctionDefinition> earlier =
+                    builtIn.stream()
+                            .filter(each -> !LaterBuiltIns.hasFunction(each.signature()))
+                            .toList();
+            Optional<RoutineMatch> match = bestAmong(earlier, schemas, shape, arguments, ambiguous);
+            if (match.isEmpty() || match.get().routine().hidesLaterBuiltIns()) return match;
+        }
+        return bestAmong(builtIn, schemas, shape, arguments, ambiguous);
+    }
+
+    private static Optional<RoutineMatch> bestAmong(
             List<FunctionDefinition> builtIn,
             List<List<UserRoutine>> schemas,
             Shape shape,
@@ -85,7 +102,6 @@ public record RoutineMatch(UserRoutine routine, List<Integer> positions, boolean
                         builtIn.stream()
                                 .filter(each ->
                                         !shape.hasNames()
-                                                && !LaterBuiltIns.hasFunction(each.signature())
                                                 && each.signature().accepts(arguments.size()))
                                 .toList());
         Map<FunctionDefinition, RoutineMatch> matches = new LinkedHashMap<>();

@@ -9,12 +9,14 @@ import org.jspecify.annotations.Nullable;
 /// @param definition takes one argument for each parameter; a variadic one takes an array
 /// @param defaults the SQL of the defaults of the last parameters
 /// @param outputPositions the parameters of a procedure that give its result
+/// @param hidesLaterBuiltIns whether it may be older than the [LaterBuiltIns] of its name
 public record UserRoutine(
         Identity identity,
         FunctionDefinition definition,
         List<String> defaults,
         boolean isProcedure,
-        List<Integer> outputPositions) {
+        List<Integer> outputPositions,
+        boolean hidesLaterBuiltIns) {
     /// Which routine a [FunctionBody] calls, and how a stored expression writes the call.
     ///
     /// @param sqlName with its schema, and quoted where SQL needs that

@@ -50,7 +50,7 @@ abstract class SqlAccessCases {
                 create role viewers;
                 create user shop password 'first' in role viewers;
                 set capstan.grant_by_name = on; grant select on shown to viewers; reset capstan.grant_by_name;
-                grant insert, update, delete on inbox to shop;
+                grant insert, update, delete on inbox to shop; grant usage on inbox_id_seq to shop;
                 grant administer on schema own, spare to shop\
                 """);
         app = connect("shop", "first");
@@ -389,15 +389,20 @@ abstract class SqlAccessCases {
     }
 
     @Test
-    void aGrantOnATableNeedsNoOtherUntilItsSchemaOrSequenceHasOne() throws SQLException {
+    void onlyUnderTheEarlierRulesAGrantOnATableNeedsNoOther() throws SQLException {
         run(
                 admin,
                 """
                 create schema old; create table old.lines (id serial); grant all on old.lines to shop;
                 create function old.inner_work() returns int return 1\
                 """);
+        assertFails("42501", () -> run(app, "table old.lines"));
+        assertFails("42501", () -> run(app, "select setval('inbox_id_seq', 99)"));
+        run(admin, "alter database capstan set capstan.earlier_rules = on");
         assertThat(run(app, "insert into old.lines default values returning id")).isEqualTo("1");
         assertFails("42501", () -> run(app, "select old.inner_work()"));
+        run(admin, "alter database capstan set capstan.earlier_rules = off");
+        assertThat(run(app, "insert into old.lines default values returning id")).isEqualTo("2");
         run(admin, "revoke all on sequence old.lines_id_seq from shop");
         assertFails("42501", () -> run(app, "insert into old.lines default values"));
         run(admin, "revoke all on schema old from shop");

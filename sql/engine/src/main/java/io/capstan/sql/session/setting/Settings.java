@@ -13,6 +13,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Parser;
+import io.capstan.sql.schema.EarlierRules;
 import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.ReadSession;
 import java.util.List;
@@ -93,8 +94,15 @@ public final class Settings {
     /// The name as SHOW spells it. Throws if there can be no such setting.
     public static String canonicalName(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
+        if (lower.equals(EarlierRules.SETTING)) throw onlyOfDatabase(lower);
         if (lower.contains(".") && !lower.startsWith("capstan.")) return lower;
         return Setting.find(name).orElseThrow(() -> unknown(name)).sqlName();
+    }
+
+    public static SqlException onlyOfDatabase(String name) {
+        return SqlException.unsupported(
+                        "setting " + name + " for anything but the current database")
+                .withHint("Connect to the database, and use ALTER DATABASE with its name.");
     }
 
     public void showLocale(String ofSorting, String ofCharacters) {

@@ -8,6 +8,7 @@ import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.EarlierRules;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.NewFormats;
 import io.capstan.sql.schema.ObjectProperty;
@@ -16,6 +17,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.ViewOptions;
+import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +60,8 @@ final class CatalogDifference {
             Set<Integer> onlineOids) {
         CatalogChanges affected = edited.changesSince(before).withAffected();
         SqlCatalog after = withVersions(database, affected, onlineOids);
+        if (!EarlierRules.hasSetting(after))
+            after = withRules(database.store(), EarlierRules.areOn(before), after);
         for (TableDefinition table : affected.later(TableDefinition.class)) {
             if (NewFormats.needsTraits(table)
                     && !table.equals(before.entry(table.oid()).orElse(null)))
@@ -86,6 +90,14 @@ final class CatalogDifference {
         transaction.put(
                 database.keyspace(), StorageKeys.CATALOG_VERSION, Bytes.ofLong(after.version()));
         return after;
+    }
+
+    /// A new database must get its setting with its first objects. That of an old one can wait.
+    private static SqlCatalog withRules(KvDatabase store, boolean isOld, SqlCatalog catalog) {
+        Feature feature = Feature.CURRENT_SQL_RULES;
+        return (isOld ? store.isKnownToAllow(feature) : store.allows(feature))
+                ? catalog.with(EarlierRules.setting(isOld))
+                : catalog;
     }
 
     private static SqlCatalog withVersions(

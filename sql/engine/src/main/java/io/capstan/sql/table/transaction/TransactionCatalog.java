@@ -2,10 +2,12 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.schema.CatalogChanges;
+import io.capstan.sql.schema.EarlierRules;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
@@ -67,6 +69,12 @@ public final class TransactionCatalog {
 
     @Nullable SqlCatalog edited() {
         return edited;
+    }
+
+    /// The objects of a database's first transaction do not make it an old one.
+    public boolean hasEarlierRules() {
+        return !database.store().allows(Feature.CURRENT_SQL_RULES)
+                || EarlierRules.areOn(EarlierRules.hasSetting(catalog()) ? catalog() : committed);
     }
 
     boolean isChanging() {

@@ -18,9 +18,10 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Checks that this process and every running node can write to their `jobs.folders`. A failure
-/// only warns, because a folder may be there for reading credentials.
-record JobFolderChecks(Supplier<Optional<Credentials>> login, Consumer<CheckResult> told) {
+/// Asks a running cluster about its set-up: the rules of its databases, and whether every node and
+/// this process can write to their `jobs.folders`. A failure only warns, because a folder may be
+/// there for reading credentials.
+record SetUpChecks(Supplier<Optional<Credentials>> login, Consumer<CheckResult> told) {
     private static final String SUBJECT = "folders";
     private static final Duration DEADLINE = Duration.ofSeconds(5);
 
@@ -29,30 +30,36 @@ record JobFolderChecks(Supplier<Optional<Credentials>> login, Consumer<CheckResu
                 folder -> report("this command", FolderCheck.of(folder, new Random().nextLong())));
         if (contacts.isEmpty() || ServerOptions.noneListening(contacts)) return;
         ask(
-                "the nodes",
+                SUBJECT,
+                "the jobs.folders of the nodes",
                 contacts,
                 client -> {
                     if (client.seemsActive(Feature.STANDING_JOBS))
                         client.nodes().forEach(this::check);
                 });
+        ask(
+                "sql",
+                "the rules of the databases",
+                contacts,
+                client -> SqlRuleChecks.run(client, told));
     }
 
     private void check(NodeEntry node) {
         ask(
-                node.name(),
+                SUBJECT,
+                "the jobs.folders of " + node.name(),
                 List.of(Address.parse(node.address())),
                 client -> FolderCheck.ofNode(client).forEach(check -> report(node.name(), check)));
     }
 
-    private void ask(String who, List<Address> contacts, Consumer<CapstanClient> request) {
+    private void ask(
+            String subject, String what, List<Address> contacts, Consumer<CapstanClient> request) {
         try (CapstanClient client = connect(contacts)) {
             request.accept(client);
         } catch (CapstanException | CredentialsException e) {
             told.accept(
                     CheckResult.warn(
-                            SUBJECT,
-                            "the jobs.folders of " + who + " were not checked",
-                            String.valueOf(e.getMessage())));
+                            subject, what + " were not checked", String.valueOf(e.getMessage())));
         }
     }
 

@@ -1,0 +1,52 @@
+package io.capstan.cli.doctor;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.format.Feature;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.schema.EarlierRules;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Names the SQL databases that still have the [EarlierRules], once they can be switched off.
+final class SqlRuleChecks {
+    private SqlRuleChecks() {}
+
+    static void run(CapstanClient client, Consumer<CheckResult> told) {
+        if (!client.seemsActive(Feature.CURRENT_SQL_RULES)) return;
+        for (TableEntry table : client.tables())
+            KeyspaceNames.databaseOf(table.name())
+                    .filter(database ->
+                            KeyspaceNames.ofDatabase(database).equals(table.name())
+                                    && areOn(client, table.name()))
+                    .ifPresent(database ->
+                            told.accept(
+                                    CheckResult.warn(
+                                            "sql",
+                                            "database "
+                                                    + database
+                                                    + " has the wider access rules of earlier releases",
+                                            "once its set-up scripts grant all that PostgreSQL needs, run in it: ALTER DATABASE \""
+                                                    + database
+                                                    + "\" SET "
+                                                    + EarlierRules.SETTING
+                                                    + " = off")));
+    }
+
+    private static boolean areOn(CapstanClient client, String keyspace) {
+        Map<Bytes, Bytes> rows = new TreeMap<>();
+        client.table(keyspace)
+                .scan(
+                        StorageKeys.CATALOG_ENTRIES,
+                        StorageKeys.CATALOG_ENTRIES.prefixEnd(),
+                        ReadOptions.at(Consistency.LINEARIZABLE),
+                        row -> rows.put(row.key(), row.value()));
+        return EarlierRules.areOn(StoredCatalog.ofEntries(keyspace, rows));
+    }
+}

@@ -1,0 +1,59 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.core.format.Feature;
+import io.capstan.sql.access.EarlierGrants;
+import io.capstan.sql.access.EditRules;
+import io.capstan.sql.function.LaterBuiltIns;
+import io.capstan.sql.schema.CatalogChanges;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.EarlierRules;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.RoutineDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.TypeDefinition;
+
+/// Records where the [EarlierRules] end.
+record RuleChanges(SchemaEdit edit) {
+    /// Switching them off writes the grants that they implied, so that no role is locked out.
+    void set(boolean isOn) {
+        TemporaryEdits.require(edit, false);
+        edit.database().store().require(Feature.CURRENT_SQL_RULES, EarlierRules.SETTING);
+        if (!isOn && edit.access().roles().policy().isPresent() && edit.access().hasEarlierRules())
+            EarlierGrants.writtenOut(edit.access()).forEach(edit::putAccess);
+        edit.putUnchecked(EarlierRules.setting(isOn));
+    }
+
+    /// Marks the objects to which the statement has given the name of a later built-in one.
+    void markNewNames() {
+        CatalogChanges changes = edit.changes();
+        for (CatalogEntry entry : changes.later(CatalogEntry.class)) {
+            if (!SchemaDefinition.isTemporary(entry.oid())
+                    && hasBuiltInName(entry)
+                    && changes.before()
+                            .entry(entry.oid())
+                            .filter(old ->
+                                    name(old).equals(name(entry))
+                                            && EditRules.schemaOid(old)
+                                                    == EditRules.schemaOid(entry))
+                            .isEmpty()
+                    && EarlierRules.hidesBuiltIn(edit.catalog(), entry.oid())
+                    && edit.allows(Feature.CURRENT_SQL_RULES))
+                edit.putUnchecked(EarlierRules.markAsNew(edit.newId(), entry.oid()));
+        }
+    }
+
+    private boolean hasBuiltInName(CatalogEntry entry) {
+        String name = name(entry);
+        if (entry instanceof RoutineDefinition)
+            return edit.namesBefore().builtInFunctions().overloads(name).stream()
+                    .anyMatch(builtIn -> LaterBuiltIns.hasFunction(builtIn.signature()));
+        return (entry instanceof RelationDefinition || entry instanceof TypeDefinition)
+                && (LaterBuiltIns.hasRelation(name) || LaterBuiltIns.hasType(name));
+    }
+
+    private static String name(CatalogEntry entry) {
+        if (entry instanceof RelationDefinition relation) return relation.name();
+        return entry instanceof SchemaObject object ? object.name() : "";
+    }
+}
