@@ -134,14 +134,30 @@ public final class Watchers {
         } else {
             List<Revision> revisions = reader.add(page);
             follow(reader);
-            revisions.forEach(this::remember);
             isDistributing = true;
-            distribute(revisions);
+            deliver(() -> {
+                revisions.forEach(this::remember);
+                distribute(revisions);
+            });
             isDistributing = false;
         }
         List<Runnable> tasks = List.copyOf(awaitingRevision);
         awaitingRevision.clear();
         tasks.forEach(Runnable::run);
+    }
+
+    /// If a delivery dies halfway, nobody knows who has missed what. So all watchers end as after a
+    /// compaction, and their clients read the keys anew.
+    private void deliver(Runnable delivery) {
+        try {
+            delivery.run();
+        } catch (RuntimeException | OutOfMemoryError defect) {
+            long next = revision() + 1;
+            List<Watcher> all = index.all();
+            all.forEach(this::remove);
+            all.forEach(watcher -> watcher.compacted(next));
+            keyspace.node().loop().reportDefect(defect);
+        }
     }
 
     private void remember(Revision revision) {
@@ -211,7 +227,7 @@ public final class Watchers {
         WatcherIndex group = new WatcherIndex();
         behind.forEach(group::add);
         while (!behind.isEmpty()) {
-            sendRecent(behind, group);
+            deliver(() -> sendRecent(behind, group));
             behind.removeIf(each -> !advanceToRecent(each));
         }
     }
@@ -297,7 +313,7 @@ public final class Watchers {
                 read(watcher, reader);
                 return;
             }
-            send(watcher, events, reader.revision(), answer.revision());
+            deliver(() -> send(watcher, events, reader.revision(), answer.revision()));
         }
         endTurn(watcher);
     }

@@ -3,11 +3,16 @@ package io.capstan.redis.cluster;
 import io.capstan.client.Promise;
 import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Permissions;
+import io.capstan.core.access.Privilege;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
+import io.capstan.redis.command.Call;
+import io.capstan.redis.data.stream.ReadCommands;
 import io.capstan.redis.program.Answer;
 import io.capstan.redis.program.Output;
 import io.capstan.redis.program.Unit;
@@ -20,18 +25,22 @@ import io.capstan.serving.access.Users;
 import io.capstan.serving.session.User;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.Optional;
 
-/// Sends the submissions that arrive in one turn of the loop as one [Batch] for each mode. They
-/// then share the way to the leader, the entry of the log, and the rows that they change.
+/// Sends the submissions that arrive in one turn of the loop as one [Batch] for each user and mode.
+/// They then share the way to the leader, the entry of the log, and the rows that they change.
 ///
 /// Invariant: a unit is sent again only if it has certainly not run.
 public final class Batcher {
     private record Waiting(Submission submission, Promise<List<Answer>> answers) {}
 
-    /// The submissions of one mode.
+    private record Sender(User user, Database.Mode mode) {}
+
+    /// The submissions of one sender.
     private final class Lane {
         private List<Waiting> waiting = new ArrayList<>();
         private int units;
@@ -41,7 +50,7 @@ public final class Batcher {
             int nextBytes = next.submission.bytes();
             if (units + next.submission.units().size() > Submission.MAX_UNITS
                     || bytes + nextBytes > Submission.MAX_BYTES) flush();
-            if (waiting.isEmpty()) node.loop().execute(this::flush);
+
             waiting.add(next);
             units += next.submission.units().size();
             bytes += nextBytes;
@@ -58,7 +67,7 @@ public final class Batcher {
 
     private final GatewayNode node;
     private final DatabaseTable table;
-    private final Map<Database.Mode, Lane> lanes = new TreeMap<>();
+    private final Map<Sender, Lane> lanes = new LinkedHashMap<>();
 
     Batcher(GatewayNode node, DatabaseTable table) {
         this.node = node;
@@ -83,11 +92,39 @@ public final class Batcher {
                 });
     }
 
-    /// The submissions of a user who has logged in go alone, because rate limits count requests.
+    /// Under a rate limit, the submissions of a user who has logged in go alone, because it counts
+    /// requests.
     private void add(Waiting waiting) {
-        if (waiting.submission.user().equals(Users.ANYONE))
-            lanes.computeIfAbsent(waiting.submission.mode(), _ -> new Lane()).add(waiting);
-        else send(List.of(waiting));
+        User user = waiting.submission.user();
+        boolean hasLoggedIn = !user.equals(Users.ANYONE);
+        if (hasLoggedIn && table.entry().isEmpty() && !hasAnyGrant(user)) {
+            Reply.Failure denial =
+                    new Reply.Failure(
+                            "NOPERM "
+                                    + Permissions.denial(
+                                            user.name(), Grant.on(Privilege.READ, table.name())));
+            node.loop().execute(() -> fail(List.of(waiting), denial));
+        } else if (hasLoggedIn && node.view().isRateLimited(table.name(), user.name())) {
+            send(List.of(waiting));
+        } else {
+            lanes.computeIfAbsent(
+                            new Sender(user, waiting.submission.mode()), this::laneForThisTurn)
+                    .add(waiting);
+        }
+    }
+
+    private Lane laneForThisTurn(Sender sender) {
+        node.loop().execute(() -> Objects.requireNonNull(lanes.remove(sender)).flush());
+        return new Lane();
+    }
+
+    /// Commands without keys need none, but would create the table.
+    private boolean hasAnyGrant(User user) {
+        return !node.users().isSecure()
+                || node.users().permissions(user).grants().stream()
+                        .anyMatch(held ->
+                                held.includes(
+                                        new Grant(held.privilege(), table.name(), held.prefix())));
     }
 
     private void send(List<Waiting> batch) {
@@ -157,9 +194,33 @@ public final class Batcher {
                             new Waiting(
                                     whole.first(whole.units().size() / 2),
                                     batch.getFirst().answers)));
-        } else {
+        } else if (!asksForLess(batch.getFirst(), failure)) {
             fail(batch, Errors.of(failure.outcome(), mayHaveWritten));
         }
+    }
+
+    /// A consumer whose backlog exceeds one reply gets its beginning.
+    private boolean asksForLess(Waiting refused, RequestFailure failure) {
+        Unit unit = refused.submission.units().getFirst();
+        if (!(failure.outcome() instanceof Outcome.Refused(ErrorCode code, _))
+                || code.category() != ErrorCategory.TOO_LARGE
+                || unit.origin() == Call.Origin.TRANSACTION) return false;
+        Optional<List<Bytes>> smaller = ReadCommands.withSmallerCount(unit.commands().getFirst());
+        smaller.ifPresent(words ->
+                send(
+                        List.of(
+                                new Waiting(
+                                        Submission.of(
+                                                refused.submission.user(),
+                                                refused.submission.mode(),
+                                                true,
+                                                new Unit(
+                                                        unit.origin(),
+                                                        unit.isResp3(),
+                                                        List.of(words),
+                                                        List.of())),
+                                        refused.answers))));
+        return smaller.isPresent();
     }
 
     private static boolean mayConcernOneUnit(RequestFailure failure) {

@@ -98,9 +98,17 @@ public final class EventFollower {
         }
         Events events = Events.decode(output);
         position = events.until();
-        if (events.areIncomplete()) listeners.forEach(Listener::eventsWereLost);
-        for (Event event : events.events()) for (Listener each : listeners) each.received(event);
-        release(position);
+        boolean isDelivered = false;
+        try {
+            if (events.areIncomplete()) listeners.forEach(Listener::eventsWereLost);
+            for (Event event : events.events())
+                for (Listener each : listeners) each.received(event);
+            isDelivered = true;
+        } finally {
+            // The loop survives even a full heap, and the position has passed these events.
+            if (!isDelivered) listeners.forEach(Listener::eventsWereLost);
+            release(position);
+        }
     }
 
     private void release(long until) {

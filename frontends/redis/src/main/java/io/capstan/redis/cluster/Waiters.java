@@ -2,12 +2,14 @@ package io.capstan.redis.cluster;
 
 import io.capstan.core.Bytes;
 import io.capstan.redis.store.Event;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The clients of this node that wait for keys of one database, in the order of their arrival.
 ///
@@ -32,6 +34,13 @@ public final class Waiters implements EventFollower.Listener {
 
         /// Makes sure that an attempt begins after this call. False if that was due already.
         boolean wake();
+
+        /// Whether it has found its keys empty before.
+        boolean isBlocked();
+
+        /// Runs `then` after an attempt that begins after this call, or once it has stopped
+        /// waiting.
+        void lookAgain(Runnable then);
     }
 
     private record Wanted(Bytes key, Kind kind) {}
@@ -43,6 +52,20 @@ public final class Waiters implements EventFollower.Listener {
         for (Bytes key : waiter.keys())
             queues.computeIfAbsent(new Wanted(key, waiter.kind()), _ -> new LinkedHashSet<>())
                     .add(waiter);
+    }
+
+    /// For each key that the newcomer would pop from, the first client that is blocked on it.
+    public Stream<Waiter> ahead(Waiter newcomer) {
+        if (newcomer.kind() == Kind.STREAM) return Stream.empty();
+        return newcomer.keys().stream()
+                .flatMap(key ->
+                        queues
+                                .getOrDefault(
+                                        new Wanted(key, newcomer.kind()), Collections.emptySet())
+                                .stream()
+                                .takeWhile(other -> !other.equals(newcomer))
+                                .filter(Waiter::isBlocked)
+                                .limit(1));
     }
 
     /// `hadTurn`: it was woken, and has not found its keys empty since.

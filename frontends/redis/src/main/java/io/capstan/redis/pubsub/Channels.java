@@ -2,6 +2,8 @@ package io.capstan.redis.pubsub;
 
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Privilege;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
@@ -10,6 +12,7 @@ import io.capstan.redis.cluster.DatabaseLink;
 import io.capstan.redis.cluster.EventFollower;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.RespWriter;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Event;
 import io.capstan.redis.store.Topic;
@@ -23,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +47,25 @@ public final class Channels {
 
     private static final int MAX_PATTERN_BYTES = 256 << 10;
 
-    /// What a subscriber gets, and the table in which it was published.
-    public record Message(String table, Bytes channel, Reply.Push push) {}
+    /// What subscribers get. All share its bytes.
+    public static final class Message {
+        private final Grant needed;
+        private final Reply.Push push;
+        private final Map<Boolean, Bytes> byProtocol = new TreeMap<>();
+
+        Message(String table, Bytes channel, Reply.Push push) {
+            needed = new Grant(Privilege.READ, table, channel);
+            this.push = push;
+        }
+
+        public Grant neededGrant() {
+            return needed;
+        }
+
+        public Bytes encoded(boolean isResp3) {
+            return byProtocol.computeIfAbsent(isResp3, _ -> RespWriter.encode(push, isResp3));
+        }
+    }
 
     /// A client's connection.
     public interface Subscriber {

@@ -15,6 +15,7 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.store.Database;
 import io.capstan.serving.cluster.GatewayLoop;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,10 @@ final class BlockedCommand implements Waiters.Waiter {
     private final Command command;
     private final List<Bytes> keys;
     private final Promise<Bytes> reply = new Promise<>();
+
+    /// What newcomers do after its next attempt.
+    private final List<Runnable> afterNextAttempt = new ArrayList<>(0);
+
     private List<Bytes> words;
 
     /// Null before the first attempt has found nothing.
@@ -65,8 +70,38 @@ final class BlockedCommand implements Waiters.Waiter {
     /// Gives the encoded reply; an empty one for a client that has left.
     Promise<Bytes> run() {
         database.waiters().add(this);
-        attempt(command.is(Command.Flag.WRITES) ? Database.Mode.COMMAND : client.readMode());
+        attemptInTurn(new ArrayList<>(0));
         return reply;
+    }
+
+    /// The event of a push may still be on its way to the clients that wait, so they look first.
+    private void attemptInTurn(List<Waiters.Waiter> asked) {
+        isAttempting = true;
+        database.waiters()
+                .ahead(this)
+                .filter(other -> !asked.contains(other))
+                .findFirst()
+                .ifPresentOrElse(
+                        other -> {
+                            asked.add(other);
+                            other.lookAgain(() -> attemptInTurn(asked));
+                        },
+                        () ->
+                                attempt(
+                                        command.is(Command.Flag.WRITES)
+                                                ? Database.Mode.COMMAND
+                                                : client.readMode()));
+    }
+
+    @Override
+    public boolean isBlocked() {
+        return timeoutReply != null;
+    }
+
+    @Override
+    public void lookAgain(Runnable then) {
+        afterNextAttempt.add(then);
+        loop.execute(this::proceed);
     }
 
     @Override
@@ -101,6 +136,7 @@ final class BlockedCommand implements Waiters.Waiter {
         else if (lastReply != null) finish(lastReply);
         else if (isWoken)
             retry(command.is(Command.Flag.WRITES) ? Database.Mode.COMMAND : Database.Mode.QUERY);
+        else if (!afterNextAttempt.isEmpty()) retry(Database.Mode.QUERY);
     }
 
     private void retry(Database.Mode mode) {
@@ -118,9 +154,14 @@ final class BlockedCommand implements Waiters.Waiter {
         isWoken = false;
         Call.Origin origin = timeoutReply == null ? Call.Origin.CLIENT : Call.Origin.RETRY;
         Unit unit = new Unit(origin, client.isResp3, List.of(words), List.of());
+        List<Runnable> newcomers = List.copyOf(afterNextAttempt);
+        afterNextAttempt.clear();
         database.batcher()
                 .submit(Submission.of(client.user(), mode, command.freesSpace(), unit))
-                .whenDone(answers -> answered(answers.getFirst()));
+                .whenDone(answers -> {
+                    newcomers.forEach(loop::execute);
+                    answered(answers.getFirst());
+                });
     }
 
     private void answered(Answer answer) {
@@ -168,6 +209,7 @@ final class BlockedCommand implements Waiters.Waiter {
         cancelRecheck.run();
         client.blocked = null;
         database.waiters().remove(this, hasTurn);
+        afterNextAttempt.forEach(loop::execute);
         reply.complete(result);
     }
 }

@@ -2,7 +2,6 @@ package io.capstan.redis.session;
 
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
-import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireWriter;
@@ -214,7 +213,7 @@ final class Subscriber implements Channels.Subscriber {
                         request.arrival,
                         message -> {
                             if (out.size() > MAX_UNSENT_BYTES) client.end();
-                            else if (mayRead(message)) out.raw(client.encode(message.push()));
+                            else if (mayRead(message)) out.raw(message.encoded(client.isResp3));
                         });
         return out.take();
     }
@@ -260,13 +259,13 @@ final class Subscriber implements Channels.Subscriber {
     }
 
     private boolean mayRead(Channels.Message message) {
-        return client.has(new Grant(Privilege.READ, message.table(), message.channel()));
+        return client.has(message.neededGrant());
     }
 
     @Override
     public void deliver(Channels.Message message) {
         if (client.isEnding || !mayRead(message)) return;
-        Bytes encoded = client.encode(message.push());
+        Bytes encoded = message.encoded(client.isResp3);
         unsentBytes = client.connection.isWritable() ? 0 : unsentBytes + encoded.length();
         if (unsentBytes > MAX_UNSENT_BYTES) client.end();
         else client.connection.write(encoded);

@@ -47,6 +47,33 @@ class AcrossNodesTest {
     }
 
     @Test
+    void aPusherThatPopsAtOnceOvertakesNoWaiterOfItsNode() {
+        List<SimulatedRedis.Connection> clients =
+                List.of(blocked("blpop q 0"), blocked("blpop other q 0"));
+        assertThat(redis.connect(follower).run("rpush q a b c", "blpop q 1"))
+                .isEqualTo("3 | [q, c]");
+        assertThat(clients).map(this::soon).containsExactly("[q, a]", "[q, b]");
+    }
+
+    @Test
+    void aConsumerGetsABacklogOfSeveralRepliesInParts() {
+        producer.run("xgroup create s g 0 mkstream");
+        for (int id = 1; id <= 6; id++)
+            producer.run(
+                    "eval \"redis.call('xadd', 's', " + id + ", 'f', string.rep('x', 800000))\" 0");
+        assertThat(idsIn(producer.run("xread streams s 0"))).isEqualTo("1234");
+        assertThat(idsIn(producer.run("xreadgroup group g c count 5000 streams s >")))
+                .isEqualTo("1");
+        assertThat(idsIn(producer.run("xreadgroup group g c block 1 streams s >")))
+                .isEqualTo("23456");
+        assertThat(producer.run("xreadgroup group g c streams s 0")).startsWith("-ERR");
+    }
+
+    private static String idsIn(String reply) {
+        return reply.replaceAll("[^1-9]+", "");
+    }
+
+    @Test
     void aClientThatMovesToAListDoesNotTakeTheTurnOfOneThatWaitsForIt() {
         blocked("blmove from to left left 0");
         SimulatedRedis.Connection popper = blocked("blpop to 0");

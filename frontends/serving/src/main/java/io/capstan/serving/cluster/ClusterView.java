@@ -39,6 +39,9 @@ public interface ClusterView {
 
     List<StandingJob> standingJobs();
 
+    /// Whether some rate limit counts the requests of this user for this table.
+    boolean isRateLimited(String table, String user);
+
     /// Names the last `capstan recover` of this cluster; empty if there was none.
     Bytes lastRecovery();
 

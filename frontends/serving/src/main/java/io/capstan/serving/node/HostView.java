@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
@@ -40,6 +41,8 @@ final class HostView implements ClusterView {
     private final GatewayLoop loop;
     private final ClusterKnowledge known;
     private final Catalog catalog;
+    private List<RateLimit> limits = List.of();
+    private long limitsAtChanges = -1;
     private final SortedMap<GatewayKind, String> ownAddresses;
     private final List<Runnable> listeners = new ArrayList<>();
     private List<ClusterNode> nodes = List.of();
@@ -57,6 +60,16 @@ final class HostView implements ClusterView {
     @Override
     public ClusterId clusterId() {
         return host.cluster();
+    }
+
+    @Override
+    public boolean isRateLimited(String table, String user) {
+        if (limitsAtChanges != catalog.changes()) limits = RateLimit.in(catalog.rows());
+        limitsAtChanges = catalog.changes();
+        for (RateLimit limit : limits)
+            if ((limit.user().isEmpty() || limit.user().equals(user))
+                    && (limit.table().isEmpty() || limit.covers(table))) return true;
+        return false;
     }
 
     @Override

@@ -14,10 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// One call of `XREAD` or `XREADGROUP`.
-final class ReadCommands {
+public final class ReadCommands {
+    /// The `COUNT` for a read whose reply was too long. It shrinks by the factor until the reply
+    /// fits.
+    private static final long FIRST_REDUCED_COUNT = 2_048;
+
+    private static final int REDUCTION_FACTOR = 8;
+
     /// A stream to read after an id. In a group, [StreamId#MAX] asks for new entries.
     private record Source(Bytes key, @Nullable StreamValue stream, StreamId after) {}
 
@@ -45,14 +52,51 @@ final class ReadCommands {
 
     /// Skips operands, because a group may be named `streams`.
     private static List<Bytes> keys(List<Bytes> words) {
-        for (int at = 1; at < words.size(); at++) {
-            String option = Texts.word(words.get(at));
-            if (option.equals("streams"))
+        for (int at = 1; at < words.size(); at += 1 + operands(words.get(at)))
+            if (Texts.word(words.get(at)).equals("streams"))
                 return words.subList(at + 1, at + 1 + (words.size() - at - 1) / 2);
-            if (option.equals("group")) at += 2;
-            else if (!option.equals("noack")) at++;
-        }
         return List.of();
+    }
+
+    /// Empty unless the command reads more than one new entry of each stream. The last `COUNT`
+    /// holds.
+    public static Optional<List<Bytes>> withSmallerCount(List<Bytes> words) {
+        String name = Texts.word(words.getFirst());
+        int streams = keys(words).size();
+        boolean readsNew =
+                name.equals("xread")
+                        || (name.equals("xreadgroup")
+                                && words.subList(words.size() - streams, words.size()).stream()
+                                        .allMatch(id -> Texts.word(id).equals(">")));
+        int end = words.size() - 2 * streams - 1;
+        if (!readsNew || streams == 0 || !Texts.word(words.get(end)).equals("streams"))
+            return Optional.empty();
+        long count = Long.MAX_VALUE;
+        for (int at = 1; at < end; at += 1 + operands(words.get(at)))
+            if (Texts.word(words.get(at)).equals("count")
+                    && Texts.word(words.get(at + 1)).matches("[1-9]\\d{0,17}"))
+                count = Long.parseLong(Texts.word(words.get(at + 1)));
+        if (count == 1) return Optional.empty();
+        List<Bytes> smaller = new ArrayList<>(words);
+        smaller.addAll(
+                end,
+                List.of(
+                        Texts.bytes("count"),
+                        Texts.bytes(
+                                Long.toString(
+                                        Math.clamp(
+                                                count / REDUCTION_FACTOR,
+                                                1,
+                                                FIRST_REDUCED_COUNT)))));
+        return Optional.of(smaller);
+    }
+
+    private static int operands(Bytes option) {
+        return switch (Texts.word(option)) {
+            case "group" -> 2;
+            case "noack" -> 0;
+            default -> 1;
+        };
     }
 
     private Reply run() {
