@@ -28,6 +28,13 @@ final class CurrentRowKey {
         return versions.getLast().key();
     }
 
+    /// Whether the change frees the key of another row of the table.
+    boolean freesOtherKey(StoredTable changed, RowChange change) {
+        if (!table.hasDescendants() && changed.oid() != table.oid()) return false;
+        List<@Nullable Object> before = keyOf(changed, change.before());
+        return !before.equals(key()) && !before.equals(keyOf(changed, change.after()));
+    }
+
     void rowChanged(StoredTable changed, RowChange change, long savepoint) {
         if (!table.hasDescendants() && changed.oid() != table.oid()) return;
         if (!keyOf(changed, change.before()).equals(key())) return;

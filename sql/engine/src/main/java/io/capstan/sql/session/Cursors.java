@@ -36,7 +36,12 @@ final class Cursors {
 
     private final Map<String, Declared> declared = new LinkedHashMap<>();
     private final List<Detached> detached = new ArrayList<>();
+
+    /// The results whose functions have written for rows that were computed ahead.
+    private final List<Detached> withEarlyWrites = new ArrayList<>();
+
     private final LongConsumer onRollback;
+    private long routineWrites;
     private @Nullable StatementResult running;
     private long lastSavepoint;
     private long transactionStart;
@@ -71,7 +76,9 @@ final class Cursors {
         if (!result.hasUnreadRows()) return;
         long freeBytes = limitBytes;
         for (Detached earlier : detached) freeBytes -= earlier.rows().bufferedBytes();
-        detached.add(new Detached(result, lastSavepoint));
+        long savepoint = lastSavepoint;
+        detached.add(new Detached(result, savepoint));
+        long writesBefore = routineWrites;
         try {
             result.holdAll(freeBytes);
         } catch (SqlException error) {
@@ -81,6 +88,23 @@ final class Cursors {
             result.failRest(() -> failure);
             throw failure;
         }
+        if (routineWrites == writesBefore) return;
+        withEarlyWrites.removeIf(earlier -> earlier.rows().wasReadCompletely());
+        withEarlyWrites.add(new Detached(result, savepoint));
+    }
+
+    void noteRoutineWrite() {
+        routineWrites++;
+    }
+
+    /// PostgreSQL would not have computed the rows that nobody has fetched.
+    void requireNoSurplusWrites() {
+        for (Detached result : withEarlyWrites)
+            if (!result.rows().wasReadCompletely())
+                throw SqlException.unsupported(
+                                "fetching only some rows of a cursor whose functions write")
+                        .withHint(
+                                "Give its query a LIMIT, or call the function for each fetched row.");
     }
 
     /// The size of the computed rows that wait in declared cursors.
@@ -122,6 +146,7 @@ final class Cursors {
 
     void rollbackTo(long savepoint) {
         onRollback.accept(savepoint);
+        withEarlyWrites.removeIf(result -> result.savepoint() >= savepoint);
         if (running != null) running.discardRest(Cursors::ended);
         running = null;
         while (!detached.isEmpty() && detached.getLast().savepoint() >= savepoint)
@@ -138,6 +163,7 @@ final class Cursors {
         closeIf(open -> !open.cursor().description().held());
         for (Declared open : declared.values()) open.cursor().transactionEnded();
         detached.clear();
+        withEarlyWrites.clear();
         transactionStart = savepoint();
     }
 

@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A cursor with a name, and its position: 0 before the first row, else the number of a row, or one
@@ -39,6 +40,12 @@ final class DeclaredCursor {
     private long readCount;
     private boolean hasReadAll;
     private boolean outlastedTransaction;
+
+    /// Its transaction has freed a key that is not the current row's: ever, and before the last
+    /// FETCH.
+    private boolean hasFreedKey;
+
+    private boolean mayHaveFetchedFreedKey;
 
     /// @param query the one that gives the rows, if WHERE CURRENT OF may use the cursor
     DeclaredCursor(
@@ -138,6 +145,7 @@ final class DeclaredCursor {
 
     private void moveTo(long target) {
         if (target == position) return;
+        mayHaveFetchedFreedKey = hasFreedKey;
 
         if (target <= readCount) {
             currentKeys.clear();
@@ -204,7 +212,30 @@ final class DeclaredCursor {
         return currentKeys;
     }
 
+    /// `own` is the `xmin` that its transaction writes; null while rows have none.
+    void requireFetchedRow(@Nullable Object version, @Nullable Long own) {
+        if (query == null
+                || !query.hasVersion()
+                || current == null
+                || own == null
+                || Objects.equals(version, current[current.length - 1])) return;
+        if (own.equals(version) && !mayHaveFetchedFreedKey) return;
+        throw SqlErrors.of(
+                        own.equals(version)
+                                ? SqlState.FEATURE_NOT_SUPPORTED
+                                : SqlState.SERIALIZATION_FAILURE,
+                        "the row of cursor \"%s\" has changed, and another may have its key now",
+                        description.name())
+                .withHint("Declare the cursor FOR UPDATE.");
+    }
+
     void rowChanged(StoredTable table, RowChange change, long savepoint) {
+        if (query != null && query.hasVersion() && !hasFreedKey && !outlastedTransaction)
+            hasFreedKey =
+                    (current == null
+                                    ? new CurrentRowKey(query.tables().getFirst(), List.of())
+                                    : currentKeys().getFirst())
+                            .freesOtherKey(table, change);
         for (CurrentRowKey key : currentKeys()) key.rowChanged(table, change, savepoint);
     }
 

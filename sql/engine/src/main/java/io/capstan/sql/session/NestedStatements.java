@@ -53,6 +53,7 @@ final class NestedStatements {
                 || !(statement.cachedPlan(frame) instanceof Cached(RowPlan plan))
                 || !held.takes(plan)
                 || plan.isOutdated()) return null;
+        context.state().cursors().noteRoutineWrite();
         try {
             return new RoutineSession.Outcome(null, held.add(plan, frame.values()), List.of());
         } catch (SqlException error) {
@@ -176,6 +177,8 @@ final class NestedStatements {
             long maxRows,
             @Nullable List<@Nullable Object[]> rows) {
         Plan plan = plan(statement, frame);
+        if (statement.syntax() instanceof Dml || statement.syntax() instanceof Ddl)
+            context.state().cursors().noteRoutineWrite();
         SessionContext.Enclosing enclosing = context.beginNested(frame.isReadOnly());
         try {
             if (rows instanceof LoopRows loop

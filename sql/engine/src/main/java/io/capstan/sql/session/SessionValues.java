@@ -346,6 +346,11 @@ final class SessionValues
     }
 
     @Override
+    public void requireFetchedRow(String cursor, @Nullable Object version) {
+        context.state().cursors().find(cursor).requireFetchedRow(version, context.rowVersion());
+    }
+
+    @Override
     public List<@Nullable Object> currentKey(String cursor, BaseTable table) {
         return context.state().cursors().find(cursor).currentKey(table);
     }

@@ -39,6 +39,7 @@ final class StatementResult {
     private long bufferedBytes;
     private long rowCount;
     private boolean locksAsFetched;
+    private boolean wasCutShort;
 
     private StatementResult(String tag, boolean tagCountsRows, @Nullable RowCursor source) {
         this.tag = tag;
@@ -196,7 +197,13 @@ final class StatementResult {
         close();
     }
 
+    /// Whether its reader has got every row, also if it is closed.
+    boolean wasReadCompletely() {
+        return !wasCutShort && !hasUnreadRows();
+    }
+
     void close() {
+        wasCutShort |= hasUnreadRows();
         if (spilled != null) spilled.close();
         source = null;
         buffered.clear();

@@ -253,6 +253,7 @@ final class TransactionState {
 
     /// The part of [#commit] that waits, unless the session holds table locks or advisory locks.
     void commitStore() {
+        cursors.requireNoSurplusWrites();
         if (started != null) started.commit(settings::commitProtocol);
         started = null;
     }

@@ -34,7 +34,13 @@ record CursorKey(Expression cursorName, BaseTable table, int part, SqlType type)
                                     new Operand(column, SqlException.NO_POSITION),
                                     new Operand(value, SqlException.NO_POSITION)));
         }
-        return key.size() == 1 ? equalities.getFirst() : new LogicalExpression.And(equalities);
+        Expression hasKey =
+                key.size() == 1 ? equalities.getFirst() : new LogicalExpression.And(equalities);
+        return FetchedRowCheck.versionOf(target)
+                .<Expression>map(version ->
+                        new LogicalExpression.And(
+                                List.of(hasKey, new FetchedRowCheck(name, hasKey, version))))
+                .orElse(hasKey);
     }
 
     @Override

@@ -360,7 +360,7 @@ record FunctionBinder(ExpressionBinder binder) {
                                         + " argument list")
                         .at(operand.position());
             }
-            order.add(new Ordering(value, key.descending(), key.nullsFirst()));
+            order.add(SortKeys.ordering(value, key));
         }
         for (int i = 0; call.distinct() && i < arguments.size(); i++) {
             Expression value =

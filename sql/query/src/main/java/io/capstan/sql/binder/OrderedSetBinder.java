@@ -76,11 +76,7 @@ record OrderedSetBinder(ExpressionBinder binder, Expr.FunctionCall call) {
                         "aggregate function calls cannot be nested");
         List<Ordering> order = new ArrayList<>();
         for (SortKey key : call.orderBy())
-            order.add(
-                    new Ordering(
-                            binder.coercions().sortable(keys.get(order.size())),
-                            key.descending(),
-                            key.nullsFirst()));
+            order.add(SortKeys.ordering(binder.coercions().sortable(keys.get(order.size())), key));
         return new OrderedSetResult(kind, arguments, order, collect(order, mark));
     }
 

@@ -153,11 +153,7 @@ final class SelectBinder {
     private List<Ordering> order(TargetList targets, List<Integer> sortKeys) {
         List<Ordering> order = new ArrayList<>();
         for (SortKey key : query.orderBy()) {
-            order.add(
-                    new Ordering(
-                            targets.value(sortKeys.get(order.size())),
-                            key.descending(),
-                            key.nullsFirst()));
+            order.add(SortKeys.ordering(targets.value(sortKeys.get(order.size())), key));
         }
         return order;
     }

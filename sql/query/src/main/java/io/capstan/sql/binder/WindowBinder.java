@@ -49,10 +49,8 @@ record WindowBinder(ExpressionBinder binder) {
         List<Ordering> order = new ArrayList<>();
         for (SortKey key : specification.orderBy()) {
             order.add(
-                    new Ordering(
-                            binder.coercions().sortable(binder.operand(key.expr())),
-                            key.descending(),
-                            key.nullsFirst()));
+                    SortKeys.ordering(
+                            binder.coercions().sortable(binder.operand(key.expr())), key));
         }
         List<Expression> partition =
                 binder.operands(specification.partitionBy()).stream()

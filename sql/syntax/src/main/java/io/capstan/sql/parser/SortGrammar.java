@@ -41,17 +41,17 @@ final class SortGrammar {
 
     private static SortKey sortKey(Tokens in) {
         Expr expr = ExpressionGrammar.expression(in);
-        boolean descending = in.accept("using") ? isDescendingOperator(in) : descending(in);
-        return new SortKey(expr, descending, nullsFirst(in, descending));
+        String operator = in.accept("using") ? orderingOperator(in) : descending(in) ? ">" : "<";
+        boolean descending = operator.contains(">");
+        return new SortKey(expr, descending, nullsFirst(in, descending), operator.startsWith("~"));
     }
 
-    /// All text sorts by code point, so the operators for patterns order it as the plain ones do.
-    private static boolean isDescendingOperator(Tokens in) {
+    private static String orderingOperator(Tokens in) {
         boolean qualified = in.acceptPhrase("operator", "(");
         if (qualified && in.accept("pg_catalog")) in.expect(".");
         Token operator = in.nextIf(in.current().value().matches("[-+*/<>=~!@#%^&|`?]+"));
         if (qualified) in.expect(")");
-        if (operator.value().matches("[<>]|~[<>]~")) return operator.value().contains(">");
+        if (operator.value().matches("[<>]|~[<>]~")) return operator.value();
         throw SqlErrors.of(
                         SqlState.WRONG_OBJECT_TYPE,
                         "operator %s is not a valid ordering operator",

@@ -1,4 +1,7 @@
 package io.capstan.sql.syntax;
 
 /// One item of ORDER BY. Without a NULLS clause, `nullsFirst` equals `descending`.
-public record SortKey(Expr expr, boolean descending, boolean nullsFirst) {}
+///
+/// @param ignoresCollation whether it names `~<~` or `~>~`
+public record SortKey(
+        Expr expr, boolean descending, boolean nullsFirst, boolean ignoresCollation) {}

@@ -1,0 +1,69 @@
+package io.capstan.sql.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Where a cursor cannot do what PostgreSQL's does, it fails.
+class CursorRefusalsTest {
+    private static final String REUSE =
+            "update slots set pos = 25 where pos = 20; insert into slots values (20, 'new');";
+    private static final String DECLARE =
+            "begin; declare c cursor for select name from slots where pos > 10;";
+    private static final String DELETE = "delete from slots where current of c";
+
+    private final TestDatabase db = new TestDatabase();
+
+    @BeforeEach
+    void createSlots() {
+        db.execute(
+                """
+                create table slots (pos int primary key, name text); insert into slots values (10, 'a'), (20, 'b'), (30, 'c');
+                create function take(int) returns int language sql as 'update slots set name = null where pos = $1 returning pos';
+                create function look(int) returns int language plpgsql as 'begin return $1; end'
+                """);
+    }
+
+    @Test
+    void currentOfTakesNoRowThatAnotherSessionHasGivenTheKey() {
+        db.execute(DECLARE + "fetch c");
+        db.connect().execute(REUSE);
+        assertThat(db.outcome(DELETE)).isEqualTo("40001");
+    }
+
+    @Test
+    void thatHoldsAlsoAfterAWaitForItsLock() {
+        db.execute(DECLARE + "fetch c");
+        TestDatabase other = db.connect();
+        other.execute("begin;" + REUSE);
+        var deletion = db.blockedOutcome(DELETE);
+        other.execute("commit");
+        assertThat(deletion.join()).isEqualTo("40001");
+    }
+
+    @Test
+    void itsOwnTransactionMayChangeAllButTheKeysOfUnreadRows() {
+        assertThat(db.outcome(DECLARE + "update slots set name = ''; fetch c;" + REUSE + DELETE))
+                .isEqualTo("DELETE 1");
+        assertThat(db.outcome("rollback;" + DECLARE + REUSE + "fetch c;" + DELETE))
+                .isEqualTo("0A000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"take, 1, 0A000, 3", "take, 3, DO, 0", "look, 1, DO, 3"})
+    void noWriteForARowThatNobodyFetchesIsCommitted(
+            String function, int fetched, String outcome, String left) {
+        assertThat(
+                        db.outcome(
+                                "do $$ declare c cursor for select "
+                                        + function
+                                        + "(pos) from slots; begin open c; move forward "
+                                        + fetched
+                                        + " from c; close c; end $$"))
+                .isEqualTo(outcome);
+        assertThat(db.rows("select count(name) from slots")).containsExactly(left);
+    }
+}
