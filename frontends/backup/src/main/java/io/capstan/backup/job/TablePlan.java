@@ -90,6 +90,6 @@ record TablePlan(Step step, TablePolicy policy) {
         return conflict(saved) == ConflictRule.LWW
                 && conflict(present) == ConflictRule.LWW
                 && (present.has(Trait.TRANSACTIONS)
-                        || (present.quorum().isPresent() && !present.supportsConditions()));
+                        || (!present.has(Trait.ONE_ORDER) && !present.supportsConditions()));
     }
 }

@@ -27,6 +27,10 @@ public interface AccessSession extends TableContext {
 
     boolean grantsByName();
 
+    /// Whether `check_function_bodies` is off, by which a dump says that it may name what does not
+    /// exist yet.
+    boolean loadsDump();
+
     /// A catalog that was committed after the snapshot which the transaction keeps, if there is
     /// one.
     @Nullable SqlCatalog laterCatalog();

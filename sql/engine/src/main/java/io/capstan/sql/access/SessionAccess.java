@@ -152,8 +152,8 @@ public final class SessionAccess {
         return session.transaction().schema().hasEarlierRules();
     }
 
-    /// The role of OWNER TO. Dumps call the first superuser `postgres`. Under the earlier rules, a
-    /// role that does not exist gives only a notice.
+    /// The role of OWNER TO. Dumps call the first superuser `postgres`, or by any login of an
+    /// insecure cluster. Under the earlier rules, a role that does not exist gives only a notice.
     public Optional<String> newOwner(RoleName name, Consumer<Notice> notices) {
         SqlException undefined = RoleGraph.undefined(name.name());
         if (name.kind() == RoleName.Kind.PUBLIC) throw undefined;
@@ -163,8 +163,10 @@ public final class SessionAccess {
             notices.accept(Notice.of("the owner stays the same: " + undefined.getMessage()));
             return role;
         }
-        if (name.name().equals("postgres")) return Optional.of(RoleGraph.FIRST);
-        throw undefined;
+        if (!name.name().equals("postgres") && !(roles.policy().isEmpty() && session.loadsDump()))
+            throw undefined;
+        notices.accept(Notice.of(undefined.getMessage() + ", so the first superuser is the owner"));
+        return Optional.of(RoleGraph.FIRST);
     }
 
     /// For the user of another session. Every name that is no role is a superuser of an insecure

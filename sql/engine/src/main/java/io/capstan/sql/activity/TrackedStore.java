@@ -74,6 +74,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     }
 
     @Override
+    public boolean allows(Feature feature) {
+        return store.allows(feature);
+    }
+
+    @Override
     public void require(Feature feature, String what) {
         store.require(feature, what);
     }

@@ -212,6 +212,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
+    public boolean loadsDump() {
+        return !isEnabled("check_function_bodies");
+    }
+
+    @Override
     public boolean hasQuery(int viewOid, String sql) {
         return state.started() == null
                 || catalogOfRights()

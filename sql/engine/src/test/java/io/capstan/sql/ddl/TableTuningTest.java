@@ -48,6 +48,7 @@ class TableTuningTest {
 
     @Test
     void theOptionsOfADatabaseMustDescribeWhatItGets() {
+        db.execute("create role ann");
         db.execute(
                 "create database a with template = template0 encoding = 'UTF8'"
                         + " locale_provider = libc locale = 'C.UTF-8' owner = ann");

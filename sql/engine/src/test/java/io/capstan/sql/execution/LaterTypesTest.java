@@ -39,6 +39,7 @@ final class LaterTypesTest {
 
     @Test
     void theRowTypeOfATableKeepsTheNameXml() {
+        db.store().setClusterVersion(14);
         db.execute("create table xml (n int, body xml); insert into xml values (1, '<a/>')");
         db.execute("create function every_row() returns setof xml language sql as 'table xml'");
         db.execute(
@@ -54,6 +55,7 @@ final class LaterTypesTest {
 
     @Test
     void aUsersTypeKeepsTheNameXml() {
+        db.store().setClusterVersion(14);
         db.execute(
                 "create domain xml as text; create table t (a xml default '<'::xml); insert into t default values");
         db.execute("create view v as select a from t where a = '<'::xml");

@@ -84,6 +84,14 @@ class EarlierRulesTest {
     }
 
     @Test
+    void aDumpOfAnInsecureClusterLoadsUnderAnotherLogin() {
+        assertThat(
+                        db.outcome(
+                                "set check_function_bodies = false; create table t (); alter table t owner to dumper"))
+                .isEqualTo("ALTER TABLE");
+    }
+
+    @Test
     void onlyTheMembersOfAnOldSuperuserAreSuperusers() {
         beforeUpgrade("create role founder superuser; create role bob in role founder");
         db.execute(
