@@ -59,6 +59,12 @@ unpack_build() {
     done
 }
 
+# The library for users' tests is no part of ./capstan.
+add_junit_module() {
+    libraries+=:$(test_libraries) || return 1
+    jdk javac -proc:none -nowarn -encoding UTF-8 -cp "$libraries" -d "$work/new" testing/junit/src/main/java/io/capstan/junit/*.java
+}
+
 # Compiles the listed types that the release has, and what they need, into $work/old.
 compile_release() {
     local type folder sources=$work/sources
@@ -124,7 +130,7 @@ have_the_same() { # records | cases
 }
 
 require_jdk25 && require_maven || give_up "nothing was compared"
-unpack_build || give_up "cannot build Capstan"
+unpack_build && add_junit_module || give_up "cannot build Capstan"
 japicmp=$(japicmp_library) || give_up "Maven cannot fetch japicmp"
 for release in $releases; do
     git cat-file -e "$release^{commit}" 2>/dev/null ||

@@ -1,6 +1,5 @@
 package io.capstan.sql.schema;
 
-import io.capstan.sql.function.LaterBuiltIns;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -42,7 +41,7 @@ public final class EarlierRules {
         return ObjectProperty.EARLIER_RULES.entry(oid, objectOid, List.of("off"));
     }
 
-    /// Whether the object comes before one of the [LaterBuiltIns] with its name.
+    /// Whether the object comes before one of the `LaterBuiltIns` with its name.
     public static boolean hidesBuiltIn(SqlCatalog catalog, int objectOid) {
         return ObjectProperty.EARLIER_RULES.of(catalog, objectOid).isEmpty();
     }
