@@ -391,7 +391,12 @@ public final class BackupActions {
                                             + " "
                                             + job.warnings());
                             // A cache would keep the keys of the history that is given up.
-                            boolean emptiesCache = tables.stream().anyMatch(SavedTable::omitsRows);
+                            boolean emptiesCache =
+                                    tables.stream()
+                                            .anyMatch(table ->
+                                                    table.omitsRows()
+                                                            && subject.application.uses(
+                                                                    table.name()));
                             job.run(
                                     emptiesCache ? Optional.empty() : Optional.of(() -> files),
                                     isFirst ? undos::add : _ -> {});
