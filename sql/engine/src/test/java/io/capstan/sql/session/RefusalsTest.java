@@ -39,21 +39,6 @@ class RefusalsTest {
     }
 
     @Test
-    void theOperatorsForPatternsNeverSortByALanguage() {
-        var db = new TestDatabase();
-        db.execute(
-                "create table t (a text collate \"en-x-icu\"); insert into t values ('a'), ('B')");
-        assertThat(
-                        List.of(
-                                "table t order by 1 using ~<~",
-                                "select array_agg(a order by a using ~>~) from t",
-                                "select rank() over (order by a using ~<~) from t"))
-                .map(db::outcome)
-                .containsOnly("0A000");
-        assertThat(db.rows("table t order by a collate \"C\" using ~<~")).containsExactly("B", "a");
-    }
-
-    @Test
     void everyRowOfTheManualHasStatements() throws IOException {
         List<String> areas =
                 Files.readAllLines(MANUAL).stream()

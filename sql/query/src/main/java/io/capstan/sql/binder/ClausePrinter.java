@@ -98,7 +98,8 @@ final class ClausePrinter {
     }
 
     static String direction(SortKey key) {
-        return (key.descending() ? " DESC" : "")
+        String operator = key.descending() ? " USING ~>~" : " USING ~<~";
+        return (key.ignoresCollation() ? operator : key.descending() ? " DESC" : "")
                 + (key.nullsFirst() == key.descending()
                         ? ""
                         : key.nullsFirst() ? " NULLS FIRST" : " NULLS LAST");
