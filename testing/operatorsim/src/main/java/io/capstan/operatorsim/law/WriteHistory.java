@@ -73,6 +73,10 @@ final class WriteHistory {
     private final SortedMap<Integer, List<Write>> byKey = new TreeMap<>();
     private final SortedSet<Integer> inDoubt = new TreeSet<>();
 
+    /// The states from before the times of a [#rewind]. A schedule's last full backup may still
+    /// have them.
+    private final List<Write> older = new ArrayList<>();
+
     /// They have lost a write that expires, which a follower may have got.
     private final SortedSet<Integer> onceExpiring = new TreeSet<>();
 
@@ -109,6 +113,7 @@ final class WriteHistory {
         write.acknowledged = now;
         List<Write> writes = writesOf(write.key);
         writes.get(writes.size() - 2).replaced = now;
+        olderOf(write.key).forEach(old -> old.replaced = Math.min(old.replaced, now));
     }
 
     /// Rows that are written from now on may expire, although their writers did not ask for it.
@@ -136,9 +141,11 @@ final class WriteHistory {
 
     /// Each key goes back to a state that it had between these times.
     void rewind(long from, long to, long now) {
+        for (Write old : older) if (old.isPossible(from, to)) old.replaced = OPEN;
         byKey.forEach((key, writes) -> {
             if (isInDoubt(key)) inDoubt.add(key);
             if (mayHaveExpired(key, now)) onceExpiring.add(key);
+            writes.stream().filter(write -> write.replaced < from).forEach(older::add);
             writes.removeIf(write ->
                     !write.isPossible(from, to)
                             && !(write.acknowledged == OPEN && write.begun > to));
@@ -147,11 +154,15 @@ final class WriteHistory {
         });
     }
 
+    private Stream<Write> olderOf(int key) {
+        return older.stream().filter(write -> write.key == key);
+    }
+
     /// Describes a key whose state it cannot have had between these times.
     Optional<String> contradiction(SortedMap<Integer, Item> rows, long from, long to) {
         return Stream.concat(byKey.keySet().stream(), rows.keySet().stream())
                 .filter(key ->
-                        writesOf(key).stream()
+                        Stream.concat(writesOf(key).stream(), olderOf(key))
                                 .noneMatch(write ->
                                         write.isPossible(from, to)
                                                 && explains(write, rows.get(key), to)))
