@@ -1,5 +1,6 @@
 package io.capstan.cli.doctor;
 
+import io.capstan.sqlstore.change.CatalogRows;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
@@ -20,13 +21,7 @@ final class SqlRuleChecks {
 
     static void run(CapstanClient client, Consumer<CheckResult> told) {
         if (!client.seemsActive(Feature.CURRENT_SQL_RULES)) return;
-        for (TableEntry table : client.tables())
-            KeyspaceNames.databaseOf(table.name())
-                    .filter(database ->
-                            KeyspaceNames.ofDatabase(database).equals(table.name())
-                                    && areOn(client, table.name()))
-                    .ifPresent(database ->
-                            told.accept(
+        for (String database : CatalogRows.databases(client)) if (EarlierRules.areOn(CatalogRows.read(client, database).catalog())) told.accept(
                                     CheckResult.warn(
                                             "sql",
                                             "database "
@@ -36,17 +31,5 @@ final class SqlRuleChecks {
                                                     + database
                                                     + "\" SET "
                                                     + EarlierRules.SETTING
-                                                    + " = off")));
-    }
-
-    private static boolean areOn(CapstanClient client, String keyspace) {
-        Map<Bytes, Bytes> rows = new TreeMap<>();
-        client.table(keyspace)
-                .scan(
-                        StorageKeys.CATALOG_ENTRIES,
-                        StorageKeys.CATALOG_ENTRIES.prefixEnd(),
-                        ReadOptions.at(Consistency.LINEARIZABLE),
-                        row -> rows.put(row.key(), row.value()));
-        return EarlierRules.areOn(StoredCatalog.ofEntries(keyspace, rows));
-    }
+                                                    + " = off")); }
 }

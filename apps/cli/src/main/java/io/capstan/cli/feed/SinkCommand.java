@@ -97,7 +97,7 @@ public final class SinkCommand implements Runnable {
         return server.withClient(
                 terminal,
                 client -> {
-                    new StandingJobs(client)
+                    noteEarlierRows(sink.name); new StandingJobs(client)
                             .create(
                                     KIND,
                                     sink.name,
@@ -208,11 +208,7 @@ public final class SinkCommand implements Runnable {
                 sink,
                 "altered",
                 connection,
-                view ->
-                        edited(
-                                options.appliedTo(view.definition()),
-                                removed == null ? List.of() : removed,
-                                Map::remove));
+                view -> { SinkDefinition changed = options.appliedTo(view.definition()); if (changed.tables().size() > view.definition().tables().size()) noteEarlierRows(sink.name); return edited(changed, removed == null ? List.of() : removed, Map::remove); });
     }
 
     @Command(
@@ -341,4 +337,6 @@ public final class SinkCommand implements Runnable {
             throw server.usage(String.valueOf(invalid.getMessage()));
         }
     }
+
+private void noteEarlierRows(String sink) { terminal.err().println("note: consumers keep the rows that a topic had before its table joined this sink; if there are any, run: capstan sink resync " + sink + " --table TABLE"); }
 }

@@ -1,5 +1,6 @@
 package io.capstan.cli.security;
 
+import io.capstan.sql.access.GrantsByName;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
@@ -94,7 +95,7 @@ public final class GrantCommand implements Callable<Integer> {
                             && client.tables().stream()
                                     .noneMatch(table -> isStoredIn(table.name())))
                         terminal.err().println(noteOfAbsence());
-                    client.changeRoles(changes);
+                    if (grants && tables.matches("[^*]+") && !tables.equals(Grant.MONITORING.tables())) terminal.err().println("note: " + GrantsByName.consequence(tables)); client.changeRoles(changes);
                     printResult(client);
                     if (!grants) UnreachedNodes.warn(terminal, server);
                     return ExitCode.OK;

@@ -62,7 +62,7 @@ final class SecureClient implements RemoteClient {
 
     private User proved(Caller caller) {
         proved();
-        return new User(caller.user());
+        return logins.user(caller.user());
     }
 
     void proved() {

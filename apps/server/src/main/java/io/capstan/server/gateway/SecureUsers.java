@@ -1,5 +1,6 @@
 package io.capstan.server.gateway;
 
+import io.capstan.core.request.ErrorCode;
 import io.capstan.client.ClientRequest;
 import io.capstan.client.Promise;
 import io.capstan.client.Requester;
@@ -56,15 +57,16 @@ record SecureUsers(
     @Override
     public Optional<String> denial(User user, RemoteClient client, Grant needed) {
         if (!permissions(user).include(needed))
-            return security.access().denial(caller(user.name(), client), needed);
+            return security.access().denial(caller(user.name(), client), needed).or(() -> Optional.of(Permissions.denial(user.name(), needed)));
         if (client instanceof SecureClient secure) secure.proved();
         return Optional.empty();
     }
 
     @Override
     public Permissions permissions(User user) {
-        return security.roles().permissions(user.name()).orElse(NONE);
-    }
+        return isDropped(user) ? NONE : security.roles().permissions(user.name()).orElse(NONE); }
+
+private boolean isDropped(User user) { return !security.roles().created(user.name()).equals(user.created()); }
 
     @Override
     public Roles roles() {
@@ -73,7 +75,7 @@ record SecureUsers(
 
     @Override
     public Promise<Outcome> changeRoles(User user, RemoteClient client, List<RoleChange> changes) {
-        var sessions =
+        if (isDropped(user)) return Promise.of(new Outcome.Refused(ErrorCode.PERMISSION_DENIED, user.name() + " was dropped; log in again")); var sessions =
                 new SessionPool(
                         loop,
                         portAs(caller(user.name(), client), Optional.of(security), node),
@@ -107,7 +109,7 @@ record SecureUsers(
                 .accessKey(id)
                 .map(key ->
                         new KeyOwner(
-                                new User(key.user()),
+                                security.logins().user(key.user()),
                                 key.secret(security.access().sealing().keys())));
     }
 

@@ -30,7 +30,7 @@ record SaslLogin(ClientProtocol protocol, Logins logins, String claimedName) {
                     (mechanism, first) -> orRefused(() -> challenge(peer, mechanism, first)));
         String user = logins.byCertificate(peer).user();
         return user.equals(claimedName)
-                ? new LoginStep.Accepted(new User(user))
+                ? new LoginStep.Accepted(logins.user(user))
                 : new LoginStep.Refused(
                         "the certificate belongs to " + user + "; connect as that user");
     }
@@ -47,7 +47,7 @@ record SaslLogin(ClientProtocol protocol, Logins logins, String claimedName) {
 
     private LoginStep finish(ScramExchange exchange, Bytes last) {
         return new LoginStep.Accepted(
-                new User(claimedName), Bytes.utf8(logins.finishScram(exchange, last.utf8())));
+                logins.user(claimedName), Bytes.utf8(logins.finishScram(exchange, last.utf8())));
     }
 
     private static LoginStep orRefused(Supplier<LoginStep> step) {

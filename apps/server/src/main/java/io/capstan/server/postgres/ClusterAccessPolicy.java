@@ -56,7 +56,9 @@ record ClusterAccessPolicy(NodeSecurity security, Caller caller, LocalNode node)
         }
     }
 
-    /// The cluster knows neither CREATEROLE nor SET ROLE, so the node acts for such a user.
+    @Override public void settle(List<RoleChange> changes) { new ClusterAccessPolicy(security, Caller.INTERNAL, node).change(changes); }
+
+/// The cluster knows neither CREATEROLE nor SET ROLE, so the node acts for such a user.
     private Caller actor() {
         if (security.roles()
                 .permissions(caller.user())

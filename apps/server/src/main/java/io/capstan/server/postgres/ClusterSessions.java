@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import org.jspecify.annotations.Nullable;
 import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
@@ -58,7 +59,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
 
     private final SqlMemory memory;
     private final SystemEnvironment environment;
-    private final Engine engine;
+    private final Engine engine; private @Nullable Thread roleSettler;
     private final LocalNode node;
     private final Optional<NodeSecurity> security;
     private final NodeSessions local;
@@ -135,7 +136,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         requestJobs();
         if (security.isPresent()) {
             var settings = new RoleSettingsCleanup(engine, store, security.get().roles()::current);
-            security.get().access().onRolesDropped(settings::request);
+            security.get().access().onRolesDropped(settings::request); roleSettler = Thread.ofVirtual().name("sql-undecided-roles").start(new UndecidedRoles(engine, quiet, new ClusterAccessPolicy(security.get(), Caller.INTERNAL, node))::keepSettling);
             security.get().access().sqlFeeds().readCatalogsWith(client);
         }
     }
@@ -220,6 +221,6 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         jobs.forEach(SqlJob::stop);
         copies.stop();
         batches.stop();
-        client.close();
+        if (roleSettler != null) roleSettler.interrupt(); client.close();
     }
 }

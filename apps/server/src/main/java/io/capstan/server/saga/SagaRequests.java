@@ -1,5 +1,8 @@
 package io.capstan.server.saga;
 
+import java.util.Collections;
+import io.capstan.saga.store.SagaId;
+import java.util.stream.IntStream;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.saga.SagaStatus;
 import io.capstan.client.saga.wire.SagaCall;
@@ -55,16 +58,16 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
     private Outcome carryOut(Caller caller, SagaCall call) {
         String user = caller.user();
         return switch (call) {
-            case SagaCall.Start it -> done(engine.run(user, it.id(), it.definition(), it.input()));
+            case SagaCall.Start it -> done(it.id(), engine.run(user, it.id(), it.definition(), it.input()));
             case SagaCall.Check(SagaCall.Start it) -> {
                 engine.check(user, it.id(), it.definition(), it.input());
                 yield rows(List.of(), Bytes.EMPTY);
             }
-            case SagaCall.Find(String id) -> done(visible(caller, id));
+            case SagaCall.Find(String id) -> done(id, visible(caller, id));
             case SagaCall.Resume(String id, boolean skip) ->
-                    done(engine.resume(visible(caller, id).id(), user, skip));
+                    done(id, engine.resume(visible(caller, id).id(), user, skip));
             case SagaCall.Compensate(String id, boolean force) ->
-                    done(engine.compensate(visible(caller, id).id(), user, force));
+                    done(id, engine.compensate(visible(caller, id).id(), user, force));
             case SagaCall.ListPage wanted -> {
                 int limit = Math.clamp(wanted.limit(), 1, SagaCall.ListPage.MAX_LIMIT);
                 SagaPage page =
@@ -73,21 +76,24 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
                                 wanted.unfinishedOnly(),
                                 wanted.after(),
                                 limit);
-                yield done(page.sagas(), page.next());
+                yield done(withShortIds(page.sagas()), page.next());
             }
         };
     }
 
     private SagaStatus visible(Caller caller, String id) {
-        Optional<String> only = access.onlyOwner(caller);
-        return engine.find(id)
-                .filter(saga -> only.orElse(saga.owner()).equals(saga.owner()))
-                .orElseThrow(() -> SagaEngine.unknown(id));
+        return engine.find(id, access.onlyOwner(caller)).orElseThrow(() -> SagaEngine.unknown(id));
     }
 
-    private static Outcome done(SagaStatus saga) {
-        return done(List.of(saga), Bytes.EMPTY);
-    }
+    /// The client goes on with the id that it gets.
+private static Outcome done(String askedId, SagaStatus saga) { return done(List.of(withId(askedId, saga)), Bytes.EMPTY); }
+
+/// Only namesakes keep their full ids.
+private static List<SagaStatus> withShortIds(List<SagaStatus> sagas) {
+List<String> names = sagas.stream().map(saga -> SagaId.parse(saga.id()).name()).toList();
+return IntStream.range(0, sagas.size()).mapToObj(i -> Collections.frequency(names, names.get(i)) == 1 ? withId(names.get(i), sagas.get(i)) : sagas.get(i)).toList(); }
+
+private static SagaStatus withId(String id, SagaStatus saga) { return new SagaStatus(id, saga.name(), saga.owner(), saga.state(), saga.needsDecision(), saga.detail(), saga.node(), saga.started(), saga.updated(), saga.steps(), saga.timeline()); }
 
     private static Outcome done(List<SagaStatus> sagas, Bytes continuation) {
         List<Row> rows =

@@ -1,5 +1,6 @@
 package io.capstan.server.security;
 
+import io.capstan.core.time.HybridTime;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.LocalNode;
 import io.capstan.client.net.security.SessionSecret;
@@ -40,7 +41,7 @@ public final class ClientAccess implements AccessControl {
 
     /// `connection` tells a session's connections apart. `id` is empty for a client in this
     /// process.
-    private record Session(Caller caller, Optional<ClientId> id, Object connection) {
+    private record Session(Caller caller, Optional<ClientId> id, Object connection, HybridTime userCreated) {
         boolean owns(Request request) {
             return id.isEmpty()
                     || (id.get().equals(request.id().client())
@@ -86,7 +87,7 @@ public final class ClientAccess implements AccessControl {
 
     /// Holds until the channel closes.
     void register(Caller caller, SessionSecret secret, Channel channel) {
-        Session session = new Session(caller, Optional.of(secret.clientId()), channel);
+        Session session = new Session(caller, Optional.of(secret.clientId()), channel, roles.created(caller.user()));
         sessions.merge(
                 secret.endpoint(),
                 List.of(session),
@@ -128,7 +129,7 @@ public final class ClientAccess implements AccessControl {
 
             @Override
             public void connect(NodeId client, Consumer<Bytes> answers) {
-                sessions.put(client, List.of(new Session(caller, Optional.empty(), this)));
+                sessions.put(client, List.of(new Session(caller, Optional.empty(), this, roles.created(caller.user()))));
                 node.connect(client, answers);
             }
 
@@ -184,7 +185,7 @@ public final class ClientAccess implements AccessControl {
                             request.id(), new Change(session.caller(), operation, descriptions));
             if (earlier != null && !earlier.operation().equals(operation))
                 auditChange(earlier, "unknown");
-            if (openChanges.size() > MAX_OPEN_CHANGES)
+            auditChange(new Change(session.caller(), operation, descriptions), "started"); if (openChanges.size() > MAX_OPEN_CHANGES)
                 auditChange(openChanges.pollFirstEntry().getValue(), "unknown");
         }
         return refusal;
@@ -219,9 +220,11 @@ public final class ClientAccess implements AccessControl {
         Optional<Permissions> permissions = roles.permissions(user);
         if (permissions.isEmpty())
             return denied(user + " is no longer a user; log in as another one");
-        if (!session.owns(request))
+        if (session.connection() instanceof Channel channel && !session.userCreated().equals(roles.created(user))) {
+var _ = channel.close();
+return Refusal.refused(ErrorCode.NOT_READY, "the connection is that of an earlier user " + user + "; log in again"); } if (!session.owns(request))
             return denied("the request has the id of another session; use your own");
-        return new RequestRules(user, permissions.get(), catalog, request, sqlFeeds).refusal();
+        return new RequestRules(user, permissions.get(), catalog, request, sqlFeeds, roles).refusal();
     }
 
     private static Optional<Outcome.Refused> denied(String why) {
@@ -259,6 +262,6 @@ public final class ClientAccess implements AccessControl {
 
     @Override
     public void catalogUpdated(Catalog catalog) {
-        roles.update(catalog);
+        boolean wasLoaded = roles.isLoaded(); roles.update(catalog); if (!wasLoaded && roles.isLoaded()) audit.open();
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.server.security;
 
+import io.capstan.serving.session.User;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.ongres.scram.common.ScramFunctions;
@@ -40,7 +41,9 @@ public final class Logins {
                 "log in with a password, or with a certificate from: capstan cert create-client USER");
     }
 
-    /// The user that the client's certificate names.
+    public User user(String name) { return new User(name, roles.created(name)); }
+
+/// The user that the client's certificate names.
     public Caller byCertificate(Peer peer) {
         Caller caller = claim(peer, peer.certifiedName().orElseThrow(Logins::noLogin));
         if (roles.current().user(caller.user()).isPresent()) return caller;

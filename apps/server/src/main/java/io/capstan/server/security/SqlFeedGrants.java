@@ -1,5 +1,9 @@
 package io.capstan.server.security;
 
+import io.capstan.sql.access.PastRights;
+import io.capstan.core.time.HybridTime;
+import io.capstan.sqlstore.change.CatalogRows;
+import io.capstan.core.request.Row;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -51,10 +55,10 @@ public final class SqlFeedGrants {
     private record Storage(String keyspace, int id) {}
 
     /// Storage that was given up stays for a minute, so that its feed can reach its end.
-    private record Owner(String grantName, int tableOid, SqlCatalog catalog, long seenNanos) {}
+    private record Owner(String grantName, int tableOid, CatalogRows rows, long seenNanos) {}
 
     private record Copy(
-            Map<Storage, Owner> owners, AccessList access, SqlCatalog catalog, long readNanos) {}
+            Map<Storage, Owner> owners, AccessList access, CatalogRows rows, long readNanos) { SqlCatalog catalog() { return rows.catalog(); } }
 
     private final Map<String, Copy> copies = new ConcurrentHashMap<>();
     private final Set<String> reading = ConcurrentHashMap.newKeySet();
@@ -78,52 +82,41 @@ public final class SqlFeedGrants {
     }
 
     Optional<Outcome.Refused> refusal(
-            String user, Permissions permissions, String keyspace, KeyRange keys) {
+            String user, Permissions permissions, String keyspace, KeyRange keys, HybridTime since) {
         String database = KeyspaceNames.databaseOf(keyspace).orElseThrow();
         if (!isCatalog(keyspace, keys))
             return refusal(
                     user,
-                    permissions,
-                    database,
-                    Optional.of(copy ->
+                    permissions, database, since, Optional.of(copy ->
                             Optional.ofNullable(
                                     copy.owners().get(storageOf(keyspace, keys).orElseThrow()))));
         return readsSomethingIn(database, permissions)
                 ? Optional.empty()
-                : refusal(user, permissions, database, Optional.empty());
+                : refusal(user, permissions, database, since, Optional.empty());
     }
 
     /// The same for a table by its oid. `known` decides if the table has been dropped since.
     public Optional<Outcome.Refused> refusal(
-            String user, Permissions permissions, String database, SqlCatalog known, int oid) {
+            String user, Permissions permissions, String database, SqlCatalog known, int oid, HybridTime since) {
         return refusal(
                 user,
-                permissions,
-                database,
-                Optional.of(copy -> {
-                    SqlCatalog catalog =
-                            copy.catalog().object(TableDefinition.class, oid).isPresent()
-                                    ? copy.catalog()
-                                    : known;
-                    return Optional.of(ownerOf(database, catalog, catalog.table(oid), 0));
+                permissions, database, since, Optional.of(copy -> {
+                    CatalogRows rows = copy.catalog().object(TableDefinition.class, oid).isPresent() ? copy.rows() : copy.owners().values().stream().filter(owner -> owner.tableOid() == oid).map(Owner::rows).findFirst().orElse(new CatalogRows(known, Map.of())); return Optional.of(ownerOf(database, rows, rows.catalog().table(oid), 0));
                 }));
     }
 
     private static Owner ownerOf(
-            String database, SqlCatalog catalog, TableDefinition table, long now) {
+            String database, CatalogRows rows, TableDefinition table, long now) {
         return new Owner(
-                Grant.sqlName(database, catalog.schema(table.schemaOid()).name(), table.name()),
-                table.oid(),
-                catalog,
-                now);
+                Grant.sqlName(database, rows.catalog().schema(table.schemaOid()).name(), table.name()),
+                table.oid(), rows, now);
     }
 
     /// Without a `table` it decides about the catalog.
     private Optional<Outcome.Refused> refusal(
             String user,
             Permissions permissions,
-            String database,
-            Optional<Function<Copy, Optional<Owner>>> table) {
+            String database, HybridTime since, Optional<Function<Copy, Optional<Owner>>> table) {
         boolean readsByName = readsSomethingIn(database, permissions);
         Copy copy = copyOf(database);
         if (copy == null) return unknownTable();
@@ -152,15 +145,7 @@ public final class SqlFeedGrants {
         if (table.isEmpty()) return Optional.empty();
         Owner owner = table.get().apply(copy).orElse(null);
         if (owner == null) return unknownTable();
-        FeedRights rights =
-                FeedRights.of(
-                        user,
-                        roles.get(),
-                        database,
-                        copy.access(),
-                        copy.catalog().entry(owner.tableOid()).isPresent()
-                                ? copy.catalog()
-                                : owner.catalog());
+        CatalogRows rows = copy.catalog().entry(owner.tableOid()).isPresent() ? copy.rows() : owner.rows(); FeedRights rights = FeedRights.of(user, roles.get(), database, copy.access(), rows.catalog());
         if (rights.isLimitedByPolicies(owner.tableOid()))
             return denied(
                     "row-level security hides rows of "
@@ -169,9 +154,8 @@ public final class SqlFeedGrants {
                             + user
                             + ", and a feed would show them; follow it as a role with BYPASSRLS");
         Grant needed = Grant.on(Privilege.READ, owner.grantName());
-        return permissions.include(needed) || rights.maySelect(owner.tableOid())
-                ? Optional.empty()
-                : denied(Permissions.denial(user, needed));
+        if (!permissions.include(needed) && !rights.maySelect(owner.tableOid())) return denied(Permissions.denial(user, needed));
+return new PastRights(roles.get(), since, rows.writtenBy(since)).mayFollow(rights.rights(), owner.tableOid()) ? Optional.empty() : denied(PastRights.denial(user, owner.grantName()));
     }
 
     private static Optional<Outcome.Refused> unknownTable() {
@@ -233,11 +217,9 @@ public final class SqlFeedGrants {
     private void read(String database) {
         long now = System.nanoTime();
         try {
-            String main = KeyspaceNames.ofDatabase(database);
-            Bytes settings = rows(main, StoredSettings.KEY).get(StoredSettings.KEY);
-            SqlCatalog catalog =
-                    StoredCatalog.ofEntries(main, rows(main, StorageKeys.CATALOG_ENTRIES));
-            remember(database, DatabaseAccess.in(StoredSettings.decode(settings)), catalog, now);
+            CapstanClient own = Objects.requireNonNull(client);
+Bytes settings = own.table(KeyspaceNames.ofDatabase(database)).get(StoredSettings.KEY, ReadOptions.at(Consistency.LINEARIZABLE)).map(Row::value).orElse(null);
+remember(database, DatabaseAccess.in(StoredSettings.decode(settings)), CatalogRows.read(own, database), now);
         } catch (CapstanException unavailable) {
             // The old copy runs out, and the next poll tries again.
         } finally {
@@ -246,25 +228,15 @@ public final class SqlFeedGrants {
         }
     }
 
-    private Map<Bytes, Bytes> rows(String keyspace, Bytes prefix) {
-        Map<Bytes, Bytes> rows = new TreeMap<>();
-        Objects.requireNonNull(client)
-                .table(keyspace)
-                .scan(
-                        prefix,
-                        prefix.prefixEnd(),
-                        ReadOptions.at(Consistency.LINEARIZABLE),
-                        row -> rows.put(row.key(), row.value()));
-        return rows;
-    }
+    
 
-    void remember(String database, AccessList access, SqlCatalog catalog, long now) {
+    void remember(String database, AccessList access, CatalogRows rows, long now) {
         Map<Storage, Owner> owners =
                 new HashMap<>(
-                        copies.getOrDefault(database, new Copy(Map.of(), access, catalog, now))
+                        copies.getOrDefault(database, new Copy(Map.of(), access, rows, now))
                                 .owners());
         owners.values().removeIf(owner -> now - owner.seenNanos() > 60 * REFRESH_NANOS);
-        for (TableDefinition table : catalog.tables()) {
+        for (TableDefinition table : rows.catalog().tables()) {
             String keyspace = table.storage().keyspace().name();
 
             owners.put(
@@ -273,8 +245,8 @@ public final class SqlFeedGrants {
                             KeyspaceNames.isDirectory(keyspace)
                                     ? WHOLE_KEYSPACE
                                     : table.storage().id()),
-                    ownerOf(database, catalog, table, now));
+                    ownerOf(database, rows, table, now));
         }
-        copies.put(database, new Copy(owners, access, catalog, now));
+        copies.put(database, new Copy(owners, access, rows, now));
     }
 }

@@ -1,5 +1,8 @@
 package io.capstan.server.sink;
 
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.utils.Utils;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.client.net.CapstanException;
@@ -47,7 +50,7 @@ final class KafkaTarget implements SinkTarget {
     private final Optional<SSLContext> tls;
     private final Destinations allowed;
     private final String id;
-    private final List<String> topics;
+    private final List<String> topics; private final SortedMap<String, Integer> partitions;
     private @Nullable KafkaProducer<String, @Nullable String> producer;
     private boolean isRepeating;
     private volatile @Nullable String forbiddenBroker;
@@ -58,7 +61,7 @@ final class KafkaTarget implements SinkTarget {
             Optional<SSLContext> tls,
             Destinations allowed,
             String id,
-            List<String> topics) {
+            List<String> topics, SortedMap<String, Integer> partitions) { this.partitions = new TreeMap<>(partitions);
         this.topics = topics;
         this.to = to;
         this.tls = tls;
@@ -87,7 +90,8 @@ final class KafkaTarget implements SinkTarget {
     /// Brokers that create topics do so now.
     private void requireTopic(KafkaProducer<?, ?> open, String topic) {
         try {
-            var _ = open.partitionsFor(topic);
+            // Only a topic that was created anew has fewer.
+partitions.merge(topic, open.partitionsFor(topic).size(), Math::min);
         } catch (TimeoutException late) {
             if (!(late.getCause() instanceof UnknownTopicOrPartitionException)) throw late;
             throw new Failure(Job.NEEDS_DECISION + to + " has no topic " + topic + "; create it");
@@ -166,12 +170,12 @@ final class KafkaTarget implements SinkTarget {
             for (SinkMessage message : messages) {
                 boolean travelsAlone = isRepeating && message.value().length() > MAX_SHARING_LENGTH;
                 if (travelsAlone) open.flush();
-                if (message.kind() != SinkMessage.Kind.MARK) append(message, null, message.value());
+                if (message.kind() != SinkMessage.Kind.MARK) append(message, partitionOf(message), message.value());
                 else
                     open.partitionsFor(message.topic())
                             .forEach(each -> append(message, each.partition(), message.value()));
                 if (travelsAlone) open.flush();
-                if (message.kind() == SinkMessage.Kind.DELETION) append(message, null, null);
+                if (message.kind() == SinkMessage.Kind.DELETION) append(message, partitionOf(message), null);
             }
             open.commitTransaction();
             isRepeating = false;
@@ -181,9 +185,14 @@ final class KafkaTarget implements SinkTarget {
         }
     }
 
-    /// If a record fails, so does the commit. But the client waits for each record of a deleted
+    @Override public SortedMap<String, Integer> partitions() { return partitions; }
+
+/// As the client's own partitioner does.
+private int partitionOf(SinkMessage message) { return Utils.toPositive(Utils.murmur2(message.key().getBytes(UTF_8))) % Objects.requireNonNull(partitions.get(message.topic())); }
+
+/// If a record fails, so does the commit. But the client waits for each record of a deleted
     /// topic before it fails, so the batch ends at the first.
-    private void append(SinkMessage message, @Nullable Integer partition, @Nullable String value) {
+    private void append(SinkMessage message, int partition, @Nullable String value) {
         Future<RecordMetadata> sent =
                 Objects.requireNonNull(producer)
                         .send(

@@ -1,5 +1,7 @@
 package io.capstan.server.sink;
 
+import io.capstan.core.time.HybridTime;
+import io.capstan.sql.access.PastRights;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.core.access.Grant;
@@ -22,10 +24,13 @@ public record OwnerRights(JobNode node, Optional<NodeSecurity> security)
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     @Override
-    public void requireTable(String user, String table) {
-        if (security.isPresent() && !permissionsOf(user).include(Grant.EVERYTHING))
-            node.require(user, Grant.on(Privilege.READ, table));
-    }
+    public void requireTable(String user, String table, HybridTime since) {
+if (security.isEmpty() || permissionsOf(user).include(Grant.EVERYTHING)) return;
+node.require(user, Grant.on(Privilege.READ, table));
+if (!hasKeptRead(user, table, since)) throw CapstanException.refused(ErrorCode.PERMISSION_DENIED, PastRights.denial(user, table)); }
+
+private boolean hasKeptRead(String user, String table, HybridTime since) {
+return security.orElseThrow().roles().forPast(user, permissionsOf(user), table, since).include(Grant.on(Privilege.READ, table)); }
 
     private Permissions permissionsOf(String owner) {
         return security.flatMap(secure -> secure.roles().permissions(owner))
@@ -38,16 +43,16 @@ public record OwnerRights(JobNode node, Optional<NodeSecurity> security)
     }
 
     @Override
-    public void requireSqlTable(String user, String database, SqlCatalog known, int oid) {
+    public void requireSqlTable(String user, String database, SqlCatalog known, int oid, HybridTime since) {
         if (security.isEmpty()) return;
         Permissions held = permissionsOf(user);
-        if (held.include(Grant.on(Privilege.READ, Grant.ALL_TABLES))) return;
+        if (hasKeptRead(user, Grant.ALL_TABLES, since)) return;
         for (int attempt = 1; ; attempt++) {
             Outcome.Refused refusal =
                     security.get()
                             .access()
                             .sqlFeeds()
-                            .refusal(user, held, database, known, oid)
+                            .refusal(user, held, database, known, oid, since)
                             .orElse(null);
             if (refusal == null) return;
             if (refusal.code() != ErrorCode.NOT_READY || attempt == MAX_ATTEMPTS)

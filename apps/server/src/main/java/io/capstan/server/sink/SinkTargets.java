@@ -1,5 +1,6 @@
 package io.capstan.server.sink;
 
+import io.capstan.sqlstore.sink.SinkProgress;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.job.Destinations;
 import io.capstan.core.Bytes;
@@ -25,7 +26,7 @@ public record SinkTargets(Destinations allowed, String cluster) implements SinkT
                 to.usesTls() ? Optional.of(SinkTls.contextOf(to)) : Optional.empty();
         return to.isKafka()
                 ? new KafkaTarget(
-                        to, tls, allowed, "capstan-" + cluster + "-" + job.name(), sink.topics())
+                        to, tls, allowed, "capstan-" + cluster + "-" + job.name(), sink.topics(), SinkProgress.of(job).partitions())
                 : new WebhookTarget(to, tls, allowed, job);
     }
 }

@@ -81,7 +81,7 @@ class RequestRulesTest {
                         new Permissions(List.of(held)),
                         catalog,
                         request,
-                        new SqlFeedGrants(() -> Roles.INITIAL))
+                        new SqlFeedGrants(() -> Roles.INITIAL), new RoleCache())
                 .refusal()
                 .isEmpty();
     }

@@ -1,5 +1,8 @@
 package io.capstan.server.security;
 
+import java.util.Map;
+import io.capstan.core.time.HybridTime;
+import io.capstan.sqlstore.change.CatalogRows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
@@ -29,13 +32,13 @@ class SqlFeedGrantsTest {
         grants.remember(
                 "shop",
                 DatabaseAccess.in(List.of()).withItems(List.of(connect)),
-                SqlCatalog.INITIAL,
+                new CatalogRows(SqlCatalog.INITIAL, Map.of()),
                 neverStaleNanos);
         return grants.refusal(
                         "ann",
                         ROLES.permissions("ann"),
                         KeyspaceNames.ofDatabase("shop"),
-                        new KeyRange(prefix, prefix.prefixEnd()))
+                        new KeyRange(prefix, prefix.prefixEnd()), HybridTime.MAX)
                 .orElseThrow()
                 .toString();
     }

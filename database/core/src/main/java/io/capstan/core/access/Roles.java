@@ -1,5 +1,6 @@
 package io.capstan.core.access;
 
+import java.util.function.BiPredicate;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
@@ -22,7 +23,19 @@ public final class Roles {
     /// Followed by a role's name: the attribute of a member who may grant that membership.
     public static final String ADMIN_OF = "admin of ";
 
-    /// Those of a new cluster.
+    /// Followed by a role's name: the attribute of a member who does not inherit [Grant#EVERYTHING] through it.
+public static final String PLAIN_MEMBER_OF = "plain member of ";
+
+/// Followed by one of SQL's predefined roles: the attribute of its members.
+public static final String MEMBER_OF = "member of ";
+
+/// The attribute of a role to which no row-level security applies.
+public static final String BYPASS_RLS = "bypassrls";
+
+/// Begins the names of the roles that stand for undecided transactions. SQL gives no role such a name.
+public static final String UNDO_PREFIX = "pg_undo_";
+
+/// Those of a new cluster.
     public static final Roles INITIAL =
             new Roles(
                     List.of(
@@ -54,20 +67,11 @@ public final class Roles {
 
     /// The role itself, and those whose grants it has.
     public List<Role> withEffective(String name) {
-        return reachable(byName, name, role -> !attributes(role.name()).containsKey(NO_INHERIT))
-                .stream()
-                .map(role -> role.name().equals(name) ? role : asInherited(role))
-                .toList();
-    }
+BiPredicate<String, String> inherits = (member, role) -> !attributes(member).containsKey(NO_INHERIT);
+List<Role> withAllGrants = reachable(byName, name, inherits.and((member, role) -> !attributes(member).containsKey(PLAIN_MEMBER_OF + role)));
+return reachable(byName, name, inherits).stream().map(role -> role.name().equals(name) || (!attributes(role.name()).containsKey(SOLE_SUPERUSER) && withAllGrants.contains(role)) ? role : withoutEverything(role)).toList(); }
 
-    private Role asInherited(Role role) {
-        return attributes(role.name()).containsKey(SOLE_SUPERUSER)
-                ? role.withGrants(
-                        role.grants().stream()
-                                .filter(grant -> !grant.equals(Grant.EVERYTHING))
-                                .toList())
-                : role;
-    }
+private static Role withoutEverything(Role role) { return role.withGrants(role.grants().stream().filter(grant -> !grant.equals(Grant.EVERYTHING)).toList()); }
 
     /// Ordered by name.
     public List<Role> all() {
@@ -90,17 +94,16 @@ public final class Roles {
 
     /// The same among roles that are being edited.
     public static List<Role> withInherited(Map<String, Role> byName, String name) {
-        return reachable(byName, name, role -> true);
+        return reachable(byName, name, (member, role) -> true);
     }
 
     private static List<Role> reachable(
-            Map<String, Role> byName, String name, Predicate<Role> inherits) {
+            Map<String, Role> byName, String name, BiPredicate<String, String> inherits) {
         Map<String, Role> found = new LinkedHashMap<>();
         ArrayDeque<String> open = new ArrayDeque<>(List.of(name));
         while (!open.isEmpty()) {
             Role next = byName.get(open.remove());
-            if (next != null && found.put(next.name(), next) == null && inherits.test(next))
-                open.addAll(next.memberOf());
+            if (next != null && found.put(next.name(), next) == null ) next.memberOf().stream().filter(other -> inherits.test(next.name(), other)).forEach(open::add);
         }
         return List.copyOf(found.values());
     }

@@ -4,7 +4,7 @@ import io.capstan.core.access.RoleChange;
 import java.util.Optional;
 
 /// Encodes one change of a role.
-enum RoleChangeCodec implements Codec<RoleChange> {
+public enum RoleChangeCodec implements Codec<RoleChange> {
     INSTANCE;
 
     private static final int CREATE = 1;

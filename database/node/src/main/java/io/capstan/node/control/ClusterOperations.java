@@ -170,7 +170,7 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.RaiseVersion(int version) ->
                             VersionRaise.of(catalog, version);
                     case AdminOperation.ChangeRoles roles ->
-                            RoleUpdate.of(catalog, roles.changes(), sealing.get());
+                            RoleUpdate.of(catalog, roles.changes(), sealing.get(), now.hybrid());
                 };
         Optional<Outcome.Refused> tooLarge = memory.refusal(requested, operation);
         if (tooLarge.isPresent()) {

@@ -1,5 +1,6 @@
 package io.capstan.etcd.auth;
 
+import io.capstan.core.access.RoleTimes;
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.PasswordVerifier;
@@ -62,7 +63,7 @@ public final class Tokens {
                 .map(login -> {
                     if (login.isEmpty() || !isValid(login.get()))
                         return Optional.of(EtcdError.INVALID_TOKEN);
-                    call.identify(new User(login.get().user()));
+                    call.identify(new User(login.get().user(), RoleTimes.created(accounts.roles(), login.get().user())));
                     return Optional.empty();
                 });
     }

@@ -1,5 +1,7 @@
 package io.capstan.saga.engine;
 
+import java.util.List;
+import io.capstan.saga.store.SagaId;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.client.net.CapstanException;
@@ -43,8 +45,7 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
             return call(() ->
                     engine.runAtCommit(
                             transaction,
-                            saga.owner(),
-                            saga.id(),
+                            saga.owner(), saga.isScoped() ? new SagaId(saga.id(), saga.database(), saga.owner()) : SagaId.ofCluster(saga.id()),
                             file.definition(),
                             input,
                             plansSql));
@@ -56,17 +57,16 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
     }
 
     @Override
-    public Optional<Saga> find(String id) {
-        return call(() -> engine.find(id)).map(SagasForSql::row);
+    public List<Saga> find(String database, String id) { return call(() -> engine.findIn(database, id)).stream().map(SagasForSql::row).toList();
     }
 
     @Override
-    public void list(Optional<String> owner, Consumer<Saga> each) {
+    public void list(String database, Optional<String> owner, Consumer<Saga> each) {
         Bytes next = Bytes.EMPTY;
         do {
             Bytes after = next;
             SagaPage page = call(() -> engine.list(owner, false, after, Integer.MAX_VALUE));
-            page.sagas().forEach(saga -> each.accept(row(saga)));
+            page.sagas().stream().filter(saga -> SagaId.parse(saga.id()).isVisibleIn(database)).forEach(saga -> each.accept(row(saga)));
             next = page.next();
         } while (!next.isEmpty());
     }
@@ -83,8 +83,7 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
             steps.add(SagaValue.fields(fields).toJson());
         }
         // SQL's text has no zero byte, which a service's answer may have.
-        return new Saga(
-                saga.id(),
+        return new Saga(SagaId.parse(saga.id()).name(),
                 saga.name(),
                 saga.owner(),
                 saga.state().name().toLowerCase(Locale.ROOT),

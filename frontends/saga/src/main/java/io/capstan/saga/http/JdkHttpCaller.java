@@ -111,7 +111,7 @@ public final class JdkHttpCaller implements HttpCaller, AutoCloseable {
 
     private CompletionStage<HttpAnswer> exchange(
             HttpClient open, HttpRequest request, String host, Duration timeout) {
-        CompletableFuture<HttpResponse<SagaValue>> exchange =
+        CompletableFuture<HttpResponse<Optional<SagaValue>>> exchange =
                 open.sendAsync(
                         request,
                         head ->
@@ -134,13 +134,13 @@ public final class JdkHttpCaller implements HttpCaller, AutoCloseable {
         return answer;
     }
 
-    private static HttpAnswer answer(HttpResponse<SagaValue> response) {
+    private static HttpAnswer answer(HttpResponse<Optional<SagaValue>> response) {
         Duration retryAfter =
                 response.headers()
                         .firstValue("Retry-After")
                         .map(JdkHttpCaller::retryAfter)
                         .orElse(Duration.ZERO);
-        return new HttpAnswer.Response(response.statusCode(), response.body(), retryAfter);
+        if (response.body().isEmpty() && response.statusCode() / 100 == 2) return new HttpAnswer.TooLarge(LimitedBody.MAX_BYTES); return new HttpAnswer.Response(response.statusCode(), response.body().orElseGet(SagaValue.Null::new), retryAfter);
     }
 
     /// RFC 9110, section 10.2.3: seconds, or a date.

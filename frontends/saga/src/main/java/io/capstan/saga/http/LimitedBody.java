@@ -1,5 +1,6 @@
 package io.capstan.saga.http;
 
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -19,15 +20,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the body of an answer as JSON, else as text. An empty or too large one is null. The JDK's
+/// Reads the body of an answer as JSON, else as text. An empty one is null, and a too large one absent. The JDK's
 /// own limit would fail the call, although its status says what has happened.
-final class LimitedBody implements HttpResponse.BodySubscriber<SagaValue> {
+final class LimitedBody implements HttpResponse.BodySubscriber<Optional<SagaValue>> {
     /// The rest of a longer body is not read.
     static final int MAX_BYTES = 256 << 10;
 
     private static final Pattern CHARSET = Pattern.compile("(?i);\\s*charset=\"?([\\w.:+-]+)");
 
-    private final CompletableFuture<SagaValue> body = new CompletableFuture<>();
+    private final CompletableFuture<Optional<SagaValue>> body = new CompletableFuture<>();
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
     private Flow.@Nullable Subscription subscription;
     private final Charset charset;
@@ -39,7 +40,7 @@ final class LimitedBody implements HttpResponse.BodySubscriber<SagaValue> {
     }
 
     @Override
-    public CompletionStage<SagaValue> getBody() {
+    public CompletionStage<Optional<SagaValue>> getBody() {
         return body;
     }
 
@@ -58,7 +59,7 @@ final class LimitedBody implements HttpResponse.BodySubscriber<SagaValue> {
             received.writeBytes(bytes);
         }
         if (received.size() <= MAX_BYTES) return;
-        body.complete(new SagaValue.Null());
+        body.complete(Optional.empty());
         Objects.requireNonNull(subscription).cancel();
     }
 
@@ -80,8 +81,8 @@ final class LimitedBody implements HttpResponse.BodySubscriber<SagaValue> {
     public void onComplete() {
         String text = text().replaceFirst("^\uFEFF", "");
         body.complete(
-                text.isBlank()
+                Optional.of(text.isBlank()
                         ? new SagaValue.Null()
-                        : JsonValues.tryParse(text).orElseGet(() -> new SagaValue.Text(text)));
+                        : JsonValues.tryParse(text).orElseGet(() -> new SagaValue.Text(text))));
     }
 }

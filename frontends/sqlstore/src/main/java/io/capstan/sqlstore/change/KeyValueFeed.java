@@ -131,8 +131,8 @@ public record KeyValueFeed(String table, Feed feed) implements KeyedFeed {
     }
 
     @Override
-    public void requireReadable(Rights rights, String user) {
-        rights.requireTable(user, table);
+    public void requireReadable(Rights rights, String user, HybridTime since) {
+        rights.requireTable(user, table, since);
     }
 
     @Override

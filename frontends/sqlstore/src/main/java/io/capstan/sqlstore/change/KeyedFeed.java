@@ -18,10 +18,10 @@ public interface KeyedFeed extends AutoCloseable {
 
     /// Refuses with a [io.capstan.client.net.CapstanException] what a user may not read now.
     interface Rights {
-        void requireTable(String user, String table);
+        void requireTable(String user, String table, HybridTime since);
 
         /// `known`: a catalog that has the table, which may have been dropped since.
-        void requireSqlTable(String user, String database, SqlCatalog known, int oid);
+        void requireSqlTable(String user, String database, SqlCatalog known, int oid, HybridTime since);
     }
 
     /// What has arrived. `memory` grants the bytes for large values. Throws once the feed has
@@ -45,7 +45,7 @@ public interface KeyedFeed extends AutoCloseable {
     /// See [RowChange].
     String source();
 
-    void requireReadable(Rights rights, String user);
+    void requireReadable(Rights rights, String user, HybridTime since);
 
     Optional<String> obstacle();
 

@@ -72,8 +72,8 @@ public record KeyedSqlFeed(String database, SqlFeed feed) implements KeyedFeed {
     }
 
     @Override
-    public void requireReadable(Rights rights, String user) {
-        rights.requireSqlTable(user, database, feed.lastCatalogWithTable(), oid());
+    public void requireReadable(Rights rights, String user, HybridTime since) {
+        rights.requireSqlTable(user, database, feed.lastCatalogWithTable(), oid(), since);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.capstan.sqlstore.sink;
 
+import io.capstan.core.format.Feature;
+import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.client.net.job.JobRun;
 import io.capstan.core.catalog.StandingJob;
@@ -27,7 +29,7 @@ final class FencedSender implements AutoCloseable {
 
     private final JobRun run;
     private final SinkTarget target;
-    private final ClientRuntime runtime;
+    private final CapstanClient client; private final ClientRuntime runtime;
     private final ArrayDeque<SinkMessage> waiting = new ArrayDeque<>();
     private long waitingLength;
     private long maxBatchLength = MAX_BATCH_LENGTH;
@@ -36,10 +38,10 @@ final class FencedSender implements AutoCloseable {
     private long leaseEndNanos = Long.MIN_VALUE;
     private boolean isOpen;
 
-    FencedSender(JobRun run, SinkTarget target, ClientRuntime runtime) {
+    FencedSender(JobRun run, SinkTarget target, CapstanClient client) { this.client = client;
         this.run = run;
         this.target = target;
-        this.runtime = runtime;
+        runtime = client.runtime();
     }
 
     void outwaitFormerRunner() {
@@ -118,11 +120,16 @@ final class FencedSender implements AutoCloseable {
 
     void save(StandingJob.Checkpoint checkpoint, String problem) {
         long begunNanos = runtime.monotonicNanos();
-        run.save(checkpoint, problem);
+        run.save(withPartitions(checkpoint), problem);
         leaseEndNanos = begunNanos + LEASE.toNanos();
     }
 
-    @Override
+    private StandingJob.Checkpoint withPartitions(StandingJob.Checkpoint checkpoint) {
+if (target.partitions().isEmpty() || (SinkProgress.of(run.job()).partitions().isEmpty() && !client.seemsActive(Feature.SINK_PARTITIONS))) return checkpoint;
+SinkProgress old = SinkProgress.CODEC.decode(checkpoint.state());
+return new SinkProgress(old.database(), old.sender(), old.delivered(), old.tables(), target.partitions()).checkpoint(SinkDefinition.CODEC.decode(run.job().definition())); }
+
+@Override
     public void close() {
         isOpen = false;
         target.close();

@@ -1,5 +1,7 @@
 package io.capstan.sqlstore.sink;
 
+import io.capstan.core.time.HybridTime;
+import java.util.function.BiConsumer;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.JobRun;
 import io.capstan.kernel.memory.MemoryAccount;
@@ -31,7 +33,7 @@ final class SinkRun implements AutoCloseable {
     private final NodeMemory memory;
     private final String process;
     private final JobRun run;
-    private final Consumer<KeyedFeed> requireReadable;
+    private final BiConsumer<KeyedFeed, HybridTime> requireReadable;
     private final SinkDefinition sink;
     private final SinkProgress start;
     private final List<SinkTable> tables;
@@ -46,7 +48,7 @@ final class SinkRun implements AutoCloseable {
             String process,
             JobRun run,
             SinkTarget target,
-            Consumer<KeyedFeed> requireReadable,
+            BiConsumer<KeyedFeed, HybridTime> requireReadable,
             NodeMemory memory) {
         this.memory = memory;
         this.node = node;
@@ -59,7 +61,7 @@ final class SinkRun implements AutoCloseable {
                 start.tables().stream()
                         .map(position -> new SinkTable(node.client(), sink, position))
                         .toList();
-        sender = new FencedSender(run, target, node.client().runtime());
+        sender = new FencedSender(run, target, node.client());
     }
 
     void deliver() {

@@ -1,5 +1,6 @@
 package io.capstan.sqlstore.sink;
 
+import java.util.function.BiConsumer;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.catalog.Job;
@@ -103,12 +104,11 @@ final class SinkTable implements AutoCloseable {
 
     /// Gives out what has arrived. Returns false if its feed has just ended.
     boolean take(
-            Consumer<SinkMessage> out, Consumer<KeyedFeed> requireReadable, LongPredicate memory) {
+            Consumer<SinkMessage> out, BiConsumer<KeyedFeed, HybridTime> requireReadable, LongPredicate memory) {
         KeyedFeed open = feed;
         if (open == null) return true;
         try {
-            KeyedFeed.Batch batch = open.take(memory);
-            requireReadable.accept(open);
+            HybridTime since = open.oldestTime(); KeyedFeed.Batch batch = open.take(memory); requireReadable.accept(open, since);
             long nowMillis = client.runtime().wallMillis();
             batch.changes()
                     .flatMap(change -> change.byKeyText().stream())

@@ -1,5 +1,7 @@
 package io.capstan.sqlstore.sink;
 
+import java.util.SortedMap;
+import java.util.TreeMap;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.StandingJob;
 import java.time.Duration;
@@ -45,7 +47,10 @@ public interface SinkTarget extends AutoCloseable {
     /// connections of this sink afterwards.
     void open();
 
-    /// If it cannot: for how long after [#send] was called the target may still process the
+    /// By topic, over how many partitions it spreads the keys. It has those of the job's checkpoint, and after [#open] all. So added partitions move no key away from its earlier messages.
+default SortedMap<String, Integer> partitions() { return new TreeMap<>(); }
+
+/// If it cannot: for how long after [#send] was called the target may still process the
     /// messages.
     Optional<Duration> unfencedTime();
 

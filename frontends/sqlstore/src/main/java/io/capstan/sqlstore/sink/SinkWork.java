@@ -1,5 +1,6 @@
 package io.capstan.sqlstore.sink;
 
+import java.util.SortedMap;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.JobRun;
@@ -58,12 +59,10 @@ public final class SinkWork implements StandingWork {
         if (!before.tables().isEmpty() && !before.database().equals(sink.database()))
             throw CapstanException.refused(
                     ErrorCode.MALFORMED, "a sink keeps its database; create another");
-        return new SinkProgress(
-                        sink.database(),
-                        before.sender(),
-                        before.delivered(),
-                        positions(job, sink, before.tables()))
-                .checkpoint(sink);
+        List<Position> positions = positions(job, sink, before.tables());
+SortedMap<String, Integer> partitions = new TreeMap<>(before.partitions());
+partitions.keySet().retainAll(positions.stream().filter(each -> each.stage() != Stage.RESYNCING).map(each -> sink.topicOf(each.table())).toList());
+return new SinkProgress(sink.database(), before.sender(), before.delivered(), positions, partitions).checkpoint(sink);
     }
 
     /// The new tables start at one time, so their scans are one snapshot.
@@ -122,7 +121,7 @@ public final class SinkWork implements StandingWork {
                         sink,
                         new Position(table, generation, Stage.FOLLOWING, 0, HybridTime.ZERO, ""))) {
             follower.begin(start);
-            follower.feed().orElseThrow().requireReadable(rights, job.owner());
+            follower.feed().orElseThrow().requireReadable(rights, job.owner(), follower.position().time());
             return follower.position();
         }
     }
@@ -135,7 +134,7 @@ public final class SinkWork implements StandingWork {
                         process,
                         run,
                         targets.of(run.job(), run.secret()),
-                        feed -> feed.requireReadable(rights, run.job().owner()),
+                        (feed, since) -> feed.requireReadable(rights, run.job().owner(), since),
                         memory)) {
             sink.deliver();
         }

@@ -1,5 +1,6 @@
 package io.capstan.sql.relation;
 
+import io.capstan.sql.function.FunctionDefinition;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ public interface PlanningContext extends StatementContext {
 
     /// Fails with 42501 unless the user may call the routine.
     void requireExecute(int routineOid);
+
+/// The same for a built-in function.
+void requireExecute(FunctionDefinition function);
 
     /// Fails with 42501 unless the user has USAGE of the routine's schema.
     void requireUsageFor(int routineOid);

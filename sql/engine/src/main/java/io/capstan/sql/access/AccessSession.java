@@ -1,5 +1,6 @@
 package io.capstan.sql.access;
 
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.TableContext;
@@ -27,9 +28,7 @@ public interface AccessSession extends TableContext {
 
     boolean grantsByName();
 
-    /// Whether `check_function_bodies` is off, by which a dump says that it may name what does not
-    /// exist yet.
-    boolean loadsDump();
+    
 
     /// A catalog that was committed after the snapshot which the transaction keeps, if there is
     /// one.
@@ -37,4 +36,10 @@ public interface AccessSession extends TableContext {
 
     /// Undoes the changes that the work makes to settings.
     <T> T keepingSettings(Supplier<T> work);
+
+/// Null if the session reads the present rows of the relation.
+@Nullable PastAccess pastOf(Relation relation);
+
+/// The [#laterCatalog] or else that [of rights][#catalogOfRights]. It needs no transaction.
+SqlCatalog newestKnownCatalog();
 }

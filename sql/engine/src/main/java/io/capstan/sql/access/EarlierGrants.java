@@ -1,5 +1,6 @@
 package io.capstan.sql.access;
 
+import java.util.function.Predicate;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.AclItem;
 import io.capstan.sql.schema.CatalogEntry;
@@ -22,14 +23,14 @@ public record EarlierGrants(Rights rights) {
     private static final int WRITING = SqlPrivilege.bits("awd");
 
     /// The lists of schemas and sequences that give each role what these rules imply.
-    public static List<AccessList> writtenOut(SessionAccess access) {
+    public static List<AccessList> writtenOut(SessionAccess access, Predicate<CatalogEntry> isWanted) {
         SqlCatalog catalog = access.rights().catalog();
         List<EarlierGrants> roles =
                 access.roles().newest().all().stream()
                         .map(role -> new EarlierGrants(access.rights().of(access.identityOf(role))))
                         .toList();
         return Stream.concat(
-                        catalog.schemas().stream()
+                        catalog.schemas().stream().filter(isWanted)
                                 .flatMap(schema ->
                                         listOf(
                                                 schema,
@@ -39,7 +40,7 @@ public record EarlierGrants(Rights rights) {
                                                                 !role.rights.mayUse(schema)
                                                                         && role.reachAnyIn(schema))
                                                         .toList())),
-                        catalog.sequences().stream()
+                        catalog.sequences().stream().filter(isWanted)
                                 .flatMap(sequence ->
                                         listOf(
                                                 sequence,

@@ -1,5 +1,6 @@
 package io.capstan.sql.access;
 
+import io.capstan.core.access.Roles;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.sql.schema.AclItem;
@@ -35,7 +36,7 @@ public record Identity(
         return new Identity(
                 role,
                 isSuperuser,
-                isSuperuser || graph.has(role, "bypassrls"),
+                isSuperuser || graph.has(role, Roles.BYPASS_RLS),
                 Collections.unmodifiableSet(inherited),
                 graph.roles().permissions(role));
     }

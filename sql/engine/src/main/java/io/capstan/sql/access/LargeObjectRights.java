@@ -25,7 +25,11 @@ public record LargeObjectRights(LargeObjects objects, SessionAccess access) {
             throw access.audited(securable(object).denial());
     }
 
-    public void requireOwner(LargeObject object) {
+    /// For the object as it was, whose list says nothing about who belonged to its roles.
+public void requireKept(LargeObject object, SqlPrivilege privilege, PastRights past) {
+if (!access.rights().owns(securable(object)) && !access.rights().of(past.kept(access.identity())).isListed(securable(object), privilege.bit())) throw access.audited(securable(object).denial()); }
+
+public void requireOwner(LargeObject object) {
         if (!access.rights().owns(securable(object)))
             throw access.audited(securable(object).notOwner());
     }

@@ -70,7 +70,7 @@ public record Securable(
                                     object.name(),
                                     classOf(object.kind()),
                                     stored);
-                    case SchemaObject _, ObjectComment _ -> null;
+                    case ObjectComment property -> BuiltInFunctions.nameIn(property).map(name -> new Securable("function", name, PrivilegeClass.FUNCTION, stored)).orElse(null); case SchemaObject _ -> null;
                 });
     }
 

@@ -1,5 +1,7 @@
 package io.capstan.sql.access;
 
+import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -47,7 +49,7 @@ public final class SessionAccess {
     /// The owner of the innermost running SECURITY DEFINER routine.
     private @Nullable String definer;
 
-    private boolean isRestricted;
+    private boolean isRestricted; private boolean checksBuiltIns;
     private boolean auditsRefusals = true;
     private Identity identity = Identity.FIRST;
     private @Nullable RoleGraph graphOfIdentity;
@@ -83,7 +85,7 @@ public final class SessionAccess {
         RoleGraph graph = roles.graph();
         if (!graph.equals(graphOfIdentity) || !identity.role().equals(role)) {
             identity =
-                    graph.canLogIn(roles.stored(roles.login())) || roles.policy().isEmpty()
+                    roles.hasLogin()
                             ? Identity.of(role, graph)
                             : Identity.withoutRights(role);
             graphOfIdentity = graph;
@@ -152,8 +154,7 @@ public final class SessionAccess {
         return session.transaction().schema().hasEarlierRules();
     }
 
-    /// The role of OWNER TO. Dumps call the first superuser `postgres`, or by any login of an
-    /// insecure cluster. Under the earlier rules, a role that does not exist gives only a notice.
+    /// The role of OWNER TO.  Under the earlier rules, a role that does not exist gives only a notice.
     public Optional<String> newOwner(RoleName name, Consumer<Notice> notices) {
         SqlException undefined = RoleGraph.undefined(name.name());
         if (name.kind() == RoleName.Kind.PUBLIC) throw undefined;
@@ -163,10 +164,7 @@ public final class SessionAccess {
             notices.accept(Notice.of("the owner stays the same: " + undefined.getMessage()));
             return role;
         }
-        if (!name.name().equals("postgres") && !(roles.policy().isEmpty() && session.loadsDump()))
-            throw undefined;
-        notices.accept(Notice.of(undefined.getMessage() + ", so the first superuser is the owner"));
-        return Optional.of(RoleGraph.FIRST);
+        throw undefined.withHint("Create the role first. To load a dump without its owners, use --no-owner.");
     }
 
     /// For the user of another session. Every name that is no role is a superuser of an insecure
@@ -250,14 +248,15 @@ public final class SessionAccess {
 
     public void require(Need need) {
         Identity who = identityIn(need.viewOid());
-        if (who.isSuperuser()) return;
-        require(need, who);
+        if (who.isSuperuser()) { if (need.viewOid() != 0 && !isSuperuser()) requirePast(need); return; } require(need, who); requirePast(need);
         // A commit notices changes of the tables that it writes, but not of views.
         if (need.viewOid() != 0 || need.relation() instanceof View)
             session.transaction().verifyCatalog();
     }
 
-    /// Whether a call would pass the checks of the routine and of its body.
+    private void requirePast(Need need) { PastAccess past = session.pastOf(need.relation()); if (past != null) past.require(need); }
+
+/// Whether a call would pass the checks of the routine and of its body.
     public boolean mayRun(int routineOid, List<Need> needs, List<Integer> namedOids) {
         auditsRefusals = false;
         try {
@@ -329,7 +328,18 @@ public final class SessionAccess {
         rightsOfExecutable = rights();
     }
 
-    /// For an object that a statement has named with its schema.
+    /// Calls of built-in functions are checked once the session has seen privileges on any.
+public void noteCatalog(SqlCatalog catalog) { checksBuiltIns |= BuiltInFunctions.haveEntries(catalog); }
+
+public void requireExecute(FunctionDefinition function) {
+if (!checksBuiltIns || function.isOperator() || function.body() instanceof UserRoutine.Body || isSuperuser()) return;
+SqlCatalog catalog = session.newestKnownCatalog();
+CatalogEntry entry = BuiltInFunctions.entry(catalog, function.signature()).orElse(null);
+if (entry == null) return;
+Securable object = Securable.of(catalog, entry).orElseThrow();
+if (!new Rights(identity(), catalog, database().name(), readsDatabaseAccess).isListed(object, SqlPrivilege.EXECUTE.bit())) throw audited(object.denial()); }
+
+/// For an object that a statement has named with its schema.
     public void requireUsage(int schemaOid) {
         if (isSuperuser()) return;
         rights().catalog()

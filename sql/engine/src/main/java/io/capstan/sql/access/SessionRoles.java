@@ -1,5 +1,8 @@
 package io.capstan.sql.access;
 
+import io.capstan.core.access.RoleTimes;
+import io.capstan.core.time.HybridTime;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
@@ -21,8 +24,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The roles as one session sees them: those of the cluster, with the changes of its open
-/// transaction. These reach the cluster, all or none, just before the transaction commits, and are
-/// taken back if it does not.
+/// transaction. A [RoleCommit] hands these to the cluster.
 public final class SessionRoles {
     /// With more changes in one transaction, a statement fails with 54000.
     private static final int MAX_PENDING = 100_000;
@@ -31,7 +33,7 @@ public final class SessionRoles {
 
     private final @Nullable AccessPolicy policy;
     private final StoredRoles stored;
-    private final String login;
+    private final String login; private final HybridTime loginCreated;
     private final List<Pending> pending = new ArrayList<>();
     private String firstName = RoleGraph.FIRST;
     private LongSupplier lastSavepoint = () -> 0;
@@ -42,7 +44,7 @@ public final class SessionRoles {
     public SessionRoles(Optional<AccessPolicy> policy, StoredRoles stored, String login) {
         this.policy = policy.orElse(null);
         this.stored = stored;
-        this.login = login;
+        this.login = login; loginCreated = policy.map(secure -> RoleTimes.created(secure.roles(), login)).orElse(HybridTime.ZERO);
     }
 
     /// Call it first. `keyspaces` are all that exist.
@@ -67,7 +69,10 @@ public final class SessionRoles {
         return login;
     }
 
-    /// The name by which the session knows the first superuser.
+    /// False while its user cannot log in, and for good once it is dropped.
+boolean hasLogin() { return policy == null || (graph().canLogIn(login) && RoleTimes.created(graph().roles(), login).equals(loginCreated)); }
+
+/// The name by which the session knows the first superuser.
     public String firstName() {
         return firstName;
     }
@@ -174,32 +179,14 @@ public final class SessionRoles {
         }
     }
 
-    /// What a commit has done to the roles.
-    public record Committed(List<String> dropped, List<RoleChange> undo) {
-        public static final Committed NOTHING = new Committed(List.of(), List.of());
-    }
+    /// Call it just before the transaction commits.
+public RoleCommit commit(SqlTransaction transaction, long sessionToken) {
+List<RoleChange> changes = pending.stream().map(Pending::change).toList();
+Roles after = graph().roles();
+rollbackTo(Long.MIN_VALUE);
+return policy == null ? RoleCommit.inRow(changes, stored, transaction) : RoleCommit.inCluster(changes, RoleDifference.between(after, Objects.requireNonNull(base)), policy, transaction, sessionToken); }
 
-    public Committed commit() {
-        List<RoleChange> changes = pending.stream().map(Pending::change).toList();
-        Roles after = newest().roles();
-        List<RoleChange> undo = RoleDifference.between(after, Objects.requireNonNull(base));
-        rollbackTo(Long.MIN_VALUE);
-        apply(changes);
-        return new Committed(
-                changes.stream()
-                        .filter(RoleChange.Drop.class::isInstance)
-                        .map(RoleChange::role)
-                        .toList(),
-                undo);
-    }
-
-    /// At once, and outside any transaction.
-    public void apply(List<RoleChange> changes) {
-        if (policy != null) policy.change(changes);
-        else stored.change(database(), roles -> edited(roles, changes));
-    }
-
-    private static Roles edited(Roles roles, List<RoleChange> changes) {
+static Roles edited(Roles roles, List<RoleChange> changes) {
         var editor = new RoleEditor(roles);
         for (RoleChange change : changes)
             editor.apply(change)

@@ -1,5 +1,7 @@
 package io.capstan.sql.activity;
 
+import io.capstan.sql.error.SqlErrors;
+import java.util.stream.Stream;
 import io.capstan.sql.activity.SessionReport.Progress;
 import io.capstan.sql.activity.SessionReport.State;
 import io.capstan.sql.activity.SessionReport.Wait;
@@ -21,7 +23,10 @@ public final class SessionActivity {
     /// The rest of a longer query is not shown; PostgreSQL's `track_activity_query_size`.
     private static final int MAX_QUERY_CHARACTERS = 1023;
 
-    /// A call that may have to wait. `startMicros` is 0 until it is known to.
+    /// A transaction that exports more snapshots fails with 54000.
+private static final int MAX_EXPORTS = 10_000;
+
+/// A call that may have to wait. `startMicros` is 0 until it is known to.
     private record Call(Wait kind, Supplier<List<LockGroup>> awaited, long startMicros) {}
 
     private final OpenSessionRequest request;
@@ -34,7 +39,7 @@ public final class SessionActivity {
     private volatile List<TrackedTransaction> transactions = List.of();
     private volatile Supplier<List<TableLocks.Entry>> tableLocks = List::of;
     private volatile Supplier<List<Integer>> writtenTables = List::of;
-    private volatile boolean cancelled;
+    private volatile List<Long> exportedSnapshots = List.of(); private volatile boolean cancelled;
     private volatile boolean terminated;
     private long idleMicros;
 
@@ -81,7 +86,14 @@ public final class SessionActivity {
         return commandProgress;
     }
 
-    public void setApplication(String name) {
+    public void noteExport(long snapshot) {
+if (exportedSnapshots.contains(snapshot)) return;
+if (exportedSnapshots.size() == MAX_EXPORTS) throw SqlErrors.of(SqlState.PROGRAM_LIMIT_EXCEEDED, "a transaction can export at most %s snapshots", MAX_EXPORTS);
+exportedSnapshots = Stream.concat(exportedSnapshots.stream(), Stream.of(snapshot)).toList(); }
+
+public void forgetExports() { if (!exportedSnapshots.isEmpty()) exportedSnapshots = List.of(); }
+
+public void setApplication(String name) {
         application = name;
     }
 
@@ -210,7 +222,7 @@ public final class SessionActivity {
                 running.startMicros(),
                 locks,
                 tableLocks.get(),
-                new SessionReport.Work(writtenTables.get(), commandProgress.report()));
+                new SessionReport.Work(writtenTables.get(), commandProgress.report(), exportedSnapshots));
     }
 
     private static Progress withoutPassword(Progress progress) {

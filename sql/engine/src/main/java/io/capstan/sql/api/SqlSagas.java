@@ -1,5 +1,6 @@
 package io.capstan.sql.api;
 
+import java.util.List;
 import io.capstan.sql.store.KvTransaction;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -8,8 +9,8 @@ import java.util.function.Consumer;
 /// wait, and throw a `SqlException` or a `KvException`.
 public interface SqlSagas {
     /// `definition` is the text of a saga's file, whose steps use `database` unless they name
-    /// another. `input` is a JSON object.
-    record Start(String owner, String database, String id, String definition, String input) {}
+    /// another. `input` is a JSON object. Unless it `isScoped`, the id is one of the whole cluster.
+    record Start(String owner, String database, String id, String definition, String input, boolean isScoped) {}
 
     /// `steps` is a JSON array.
     record Saga(
@@ -28,8 +29,9 @@ public interface SqlSagas {
     /// undone. The check includes its statements only if it `plansSql`.
     Runnable start(Start saga, KvTransaction transaction, boolean plansSql);
 
-    Optional<Saga> find(String id);
+    /// Each owner in the database can have one. A saga that SQL has not started comes last.
+List<Saga> find(String database, String id);
 
     /// Newest first, and without the results of steps. Without an `owner`, those of all.
-    void list(Optional<String> owner, Consumer<Saga> each);
+    void list(String database, Optional<String> owner, Consumer<Saga> each);
 }

@@ -1,5 +1,12 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.access.EarlierGrants;
+import io.capstan.sql.access.BuiltInFunctions;
+import io.capstan.sql.binder.RoutineTypes;
+import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.function.DeclaredType;
+import io.capstan.core.format.Feature;
+import io.capstan.sql.function.Signature;
 import io.capstan.sql.access.AclChange;
 import io.capstan.sql.access.EditRules;
 import io.capstan.sql.access.GrantsByName;
@@ -118,21 +125,39 @@ final class Grants {
                                         && names.routines(schema, name.name().name()).isEmpty()))
                         && (isRoutine
                                 ? !names.functions().overloads(name.name().name()).isEmpty()
-                                        && names.routines(null, name.name().name()).isEmpty()
+                                        && (name.name().schema() != null || names.routines(null, name.name().name()).isEmpty())
                                 : TypeNames.find(name.name().name()).isPresent()
                                         && (name.name().schema() != null
                                                 || names.typeBeforeBuiltIns(name.name().name())
                                                         .isEmpty())
                                         && name.kind() == SchemaObjectKind.TYPE);
         if (isBuiltIn && isRoutine)
-            onBuiltIn("function " + name.name(), SqlPrivilege.EXECUTE, PrivilegeClass.FUNCTION);
+            onBuiltInFunction(builtInFunction(name));
         else if (isBuiltIn
                 || (name.kind() == SchemaObjectKind.TYPE && names.find(name.name()).isPresent()))
             onBuiltIn("type " + name.name(), SqlPrivilege.USAGE, PrivilegeClass.TYPE);
         else onObject(new ObjectLookup(edit).require(name));
     }
 
-    private void onDatabase(String name) {
+    private List<Signature> builtInFunction(ObjectName name) {
+CatalogNamespace names = edit.context().names();
+List<DeclaredType> types = name.arguments() == null ? null : name.arguments().stream().map(type -> RoutineTypes.resolve(type, names)).toList();
+List<Signature> found = names.builtInFunctions().overloads(name.name().name()).stream().map(FunctionDefinition::signature).filter(each -> types == null || BuiltInFunctions.takes(each, types)).toList();
+// PostgreSQL has further overloads, on which scripts grant what everybody has.
+if (found.isEmpty() && !change.grants()) throw SqlErrors.of(SqlState.UNDEFINED_FUNCTION, "function %s does not exist with these arguments", name.name());
+if (found.size() > 1 && types == null && !change.grants()) throw SqlErrors.of(SqlState.AMBIGUOUS_FUNCTION, "function name \"%s\" is not unique", name.name());
+return found; }
+
+private void onBuiltInFunction(List<Signature> overloads) {
+if (change.grants() && !edit.allows(Feature.BUILT_IN_PRIVILEGES)) return;
+edit.database().store().require(Feature.BUILT_IN_PRIVILEGES, "a privilege on a built-in function");
+TemporaryEdits.require(edit, false);
+for (Signature function : overloads) {
+ if (BuiltInFunctions.entry(edit.catalog(), function).isEmpty()) edit.putUnchecked(BuiltInFunctions.newEntry(edit.newId(), function));
+ onObject(BuiltInFunctions.entry(edit.catalog(), function).orElseThrow());
+} }
+
+private void onDatabase(String name) {
         var stored = new DatabaseAccess(name);
         if (!stored.isKnown(edit.database().store())) throw DatabaseRename.undefined(name);
         TemporaryEdits.require(edit, false);
@@ -185,10 +210,15 @@ final class Grants {
                         plural.equals("tables") ? PrivilegeClass.TABLE : PrivilegeClass.SEQUENCE);
             else onObject(entry);
         }
-        if (plural.equals("tables")) byName(new GrantsByName.Target(schema, "", false), onlyByName);
+        if (!plural.matches("tables|sequences|procedures")) onExtensionsIn(schema); if (plural.equals("tables")) byName(new GrantsByName.Target(schema, "", false), onlyByName);
     }
 
-    private static boolean isAmong(String plural, CatalogEntry entry) {
+    /// Under the earlier rules, ALL FUNCTIONS leaves out those of extensions.
+private void onExtensionsIn(SchemaDefinition schema) {
+List<Signature> functions = edit.context().names().builtInFunctions().definitions().stream().filter(each -> !each.isOperator() && each.extension() != null && each.extension().schemaOid() == schema.oid()).map(FunctionDefinition::signature).toList();
+if (!functions.isEmpty() && !access.hasEarlierRules()) onBuiltInFunction(functions); }
+
+private static boolean isAmong(String plural, CatalogEntry entry) {
         if (!(entry instanceof SchemaObject object))
             return plural.equals(entry instanceof SequenceDefinition ? "sequences" : "tables");
         return object.kind().naming() == SchemaObjectKind.Naming.WITH_ARGUMENTS
@@ -199,7 +229,12 @@ final class Grants {
                                         : "functions"));
     }
 
-    private void onObject(CatalogEntry entry) {
+    /// The first GRANT or REVOKE on an object ends what the earlier rules imply for it. That must not lock out roles which it does not name.
+private void keepImpliedGrants(CatalogEntry entry) {
+if ((entry instanceof SchemaDefinition || entry instanceof SequenceDefinition) && access.roles().policy().isPresent() && access.hasEarlierRules() && (change.grants() || change.grantees().stream().noneMatch(name -> name.kind() == RoleName.Kind.PUBLIC)) && access.rights().owns(entry))
+ EarlierGrants.writtenOut(access, entry::equals).forEach(edit::putAccess); }
+
+private void onObject(CatalogEntry entry) { keepImpliedGrants(entry);
         Securable object = Securable.of(edit.catalog(), entry).orElseThrow();
         int wanted = onWhole(Objects.requireNonNull(object.kind()));
         if (wanted != 0) edit.putAccess(object.stored().withItems(lists.applyTo(object, wanted)));
@@ -214,7 +249,7 @@ final class Grants {
     }
 
     /// ON TABLE also takes sequences.
-    private void onRelation(RelationDefinition relation, PrivilegeClass written) {
+    private void onRelation(RelationDefinition relation, PrivilegeClass written) { keepImpliedGrants(relation);
         Securable object = Securable.of(edit.catalog(), relation).orElseThrow();
         int named =
                 written == PrivilegeClass.SEQUENCE

@@ -20,7 +20,7 @@ record RuleChanges(SchemaEdit edit) {
         TemporaryEdits.require(edit, false);
         edit.database().store().require(Feature.CURRENT_SQL_RULES, EarlierRules.SETTING);
         if (!isOn && edit.access().roles().policy().isPresent() && edit.access().hasEarlierRules())
-            EarlierGrants.writtenOut(edit.access()).forEach(edit::putAccess);
+            EarlierGrants.writtenOut(edit.access(), _ -> true).forEach(edit::putAccess);
         edit.putUnchecked(EarlierRules.setting(isOn));
     }
 

@@ -1,5 +1,7 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.access.PastAccess;
 import io.capstan.sql.access.FeedRights;
 import io.capstan.sql.access.Rights;
 import io.capstan.sql.access.SessionAccess;
@@ -76,13 +78,12 @@ final class ChangeFunction {
         SqlChanges.Page page =
                 SessionFunctions.values(call).changes().read(wanted, context.deadline());
         // The page may have changes from after the snapshot, and so from after a revocation.
-        if (!access.isSuperuser())
-            requireAllRows(
-                    access,
-                    access.rights().in(context.database().newestCatalogOf(database)),
-                    table);
-        return page;
-    }
+        if (access.isSuperuser()) return page;
+Rights newest = access.rights().in(context.database().newestCatalogOf(database));
+requireAllRows(access, newest, table);
+SqlTransaction start = SqlTransaction.withSnapshot(context.database(), context.state().tableLocks(), SessionFunctions.values(call).changes().startOf(wanted));
+try { new PastAccess(access, start, false).requireFeed(newest, table); } finally { start.rollback(); }
+return page; }
 
     /// Today's privileges say nothing about a column that only the past has.
     private static IntPredicate hiddenColumns(SessionContext context, TableDefinition table) {

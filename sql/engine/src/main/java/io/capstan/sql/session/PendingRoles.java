@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.access.RoleCommit;
 import io.capstan.core.access.RoleChange;
 import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.error.SqlException;
@@ -11,19 +12,19 @@ import java.util.stream.Collectors;
 /// Hands a transaction's changes of roles to the cluster when it commits.
 record PendingRoles(SessionRoles roles, SessionContext context) {
     /// The changes are no longer pending afterwards, so the statement must not be repeated.
-    SessionRoles.Committed beforeCommit() {
-        if (!roles.hasPending()) return SessionRoles.Committed.NOTHING;
+    RoleCommit beforeCommit() {
+        if (!roles.hasPending()) return RoleCommit.NOTHING;
         context.forbidRepetition();
-        return roles.commit();
+        return roles.commit(context.state().start(StatementRunner.Mode.ONE_OF_SEVERAL), context.state().advisoryLocks().token());
     }
 
     /// Takes the changes back, unless the commit may have taken effect.
-    void afterFailure(SessionRoles.Committed changes, RuntimeException failure) {
-        if (changes.undo().isEmpty()
+    void afterFailure(RoleCommit changes, RuntimeException failure) {
+        if (changes.changes().isEmpty()
                 || !(StoreErrors.translate(failure) instanceof SqlException error)
                 || error.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN) return;
         try {
-            roles.apply(changes.undo());
+            changes.undo().run();
         } catch (KvException | SqlException stuck) {
             throw new SqlException(
                             SqlState.TRANSACTION_RESOLUTION_UNKNOWN,
@@ -32,14 +33,18 @@ record PendingRoles(SessionRoles roles, SessionContext context) {
                             stuck)
                     .withHint(
                             "Check these roles: "
-                                    + changes.undo().stream()
+                                    + changes.changes().stream()
                                             .map(RoleChange::role)
                                             .distinct()
                                             .collect(Collectors.joining(", ")));
         }
     }
 
-    void afterCommit(List<String> dropped) {
+    void afterCommit(RoleCommit changes) { if (changes.changes().isEmpty()) return;
+try { changes.keep().run(); } catch (KvException | SqlException _) {
+// The transaction has committed, and the nodes settle what is left.
+}
+List<String> dropped = changes.dropped();
         if (!dropped.isEmpty()) new StoredSettingCommands(context).forgetRoles(dropped);
     }
 }

@@ -57,7 +57,7 @@ final class SagaStarts {
                         context.database().name(),
                         id,
                         call.text(1),
-                        call.has(2) ? call.formatted(2) : "{}");
+                        call.has(2) ? call.formatted(2) : "{}", context.database().store().allows(Feature.SAGA_SCOPES));
         List<String> wanted = List.of(saga.owner(), saga.definition());
         afterCommit.put(
                 id,

@@ -1,5 +1,8 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.access.PastAccess;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
@@ -158,6 +161,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         access.requireExecute(routineOid);
     }
 
+@Override public void requireExecute(FunctionDefinition function) { access.requireExecute(function); }
+
     @Override
     public void requireUsageFor(int routineOid) {
         access.requireUsageFor(routineOid);
@@ -211,10 +216,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         return settings.get(Setting.GRANT_BY_NAME).equals("on");
     }
 
-    @Override
-    public boolean loadsDump() {
-        return !isEnabled("check_function_bodies");
-    }
+    
 
     @Override
     public boolean hasQuery(int viewOid, String sql) {
@@ -240,7 +242,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         return today.laterCatalog();
     }
 
-    TodaysRights today() {
+    @Override public @Nullable PastAccess pastOf(Relation relation) { return today.pastOf(relation); }
+
+@Override public SqlCatalog newestKnownCatalog() { return state.started() == null ? database.cachedCatalog() : Objects.requireNonNullElseGet(laterCatalog(), this::catalogOfRights); }
+
+TodaysRights today() {
         return today;
     }
 

@@ -37,7 +37,7 @@ final class SessionNames {
 
     CatalogNamespace of(SqlCatalog catalog, List<String> searchPath) {
         if (names == null || !names.isFor(catalog, searchPath)) {
-            writableTables.clear();
+            writableTables.clear(); context.access().noteCatalog(catalog);
             context.shown().forgetCatalog();
             names = namesFor(catalog, searchPath);
         }

@@ -155,7 +155,7 @@ final class SessionValues
     @Override
     public void beforeCall(FunctionDefinition function) {
         context.deadline().loop().beforeCall(function);
-        context.routines().beforeCall(function);
+        context.routines().beforeCall(function); context.requireExecute(function);
     }
 
     @Override

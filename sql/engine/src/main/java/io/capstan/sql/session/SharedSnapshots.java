@@ -1,5 +1,9 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.schema.EarlierRules;
+import io.capstan.sql.access.PastRights;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.access.Rights;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -15,8 +19,8 @@ import java.util.regex.Pattern;
 /// `pg_export_snapshot()` and SET TRANSACTION SNAPSHOT, by which the workers of a parallel dump
 /// read the same state.
 ///
-/// The identifier is the snapshot's time, so it works through every node and needs no record. It
-/// can be used for as long as the database keeps the versions of that time.
+/// The identifier is the snapshot's time, so it works through every node. Anybody can write one, so
+/// it counts as AS OF SYSTEM TIME unless an open transaction has exported it.
 final class SharedSnapshots {
     /// Those of PostgreSQL begin with `000`. As times they would show the empty database of 1970.
     private static final Pattern IDENTIFIER =
@@ -30,8 +34,7 @@ final class SharedSnapshots {
     }
 
     private static String export(SessionContext context) {
-        String digits =
-                HexFormat.of().withUpperCase().toHexDigits(context.transaction().exportSnapshot());
+        long snapshot = context.transaction().exportSnapshot(); if (!context.today().hasChosenTime()) context.activity().noteExport(snapshot); String digits = HexFormat.of().withUpperCase().toHexDigits(snapshot);
         context.transaction().store().freshness().forbidMoveByLocks();
         return digits.substring(0, 8) + "-" + digits.substring(8) + "-1";
     }
@@ -51,8 +54,7 @@ final class SharedSnapshots {
         Matcher parts = IDENTIFIER.matcher(identifier);
         if (!parts.matches()) throw invalid(identifier);
         context.settings().set(Setting.TRANSACTION_READ_ONLY.sqlName(), "on", true);
-        try {
-            long exported = Long.parseLong(parts.group(1) + parts.group(2), 16);
+        long exported = Long.parseLong(parts.group(1) + parts.group(2), 16); try {
             state.startWith(
                     SqlTransaction.withSnapshot(context.database(), state.tableLocks(), exported));
         } catch (KvException failure) {
@@ -62,8 +64,18 @@ final class SharedSnapshots {
             throw invalid(identifier)
                     .withDetail("The database no longer keeps the versions of its time.");
         }
-        return "SET";
+        if (!context.access().isSuperuser() && !isOpen(exported, context)) {
+state.pastReads().noteChosenTime(context.transaction());
+if (!mayOutliveExporter(context.access().rights())) throw invalid(identifier).withDetail("No open transaction has exported it.");
+}
+return "SET";
     }
+
+private static boolean isOpen(long snapshot, SessionContext context) {
+return context.directory().sessions(false, context.deadline(), silent -> context.settings().notice(Notice.warning(SqlState.WARNING, silent))).stream().anyMatch(session -> session.database().equals(context.database().name()) && session.work().exportedSnapshots().contains(snapshot)); }
+
+private static boolean mayOutliveExporter(Rights rights) {
+return PastRights.readsAllHistory(rights.who()) || EarlierRules.areOn(rights.catalog()); }
 
     private static SqlException invalid(String identifier) {
         return SqlErrors.of(

@@ -1,5 +1,9 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.access.PastAccess;
+import io.capstan.sql.relation.Relation;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -51,7 +55,7 @@ final class TodaysRights {
     private SqlCatalog readNewest() {
         context.deadline().requireThread();
         SqlCatalog newest = context.database().newestCatalogOf(context.database().name());
-        readAtMicros = context.deadline().startMicros();
+        readAtMicros = context.deadline().startMicros(); context.access().noteCatalog(newest);
         return newest;
     }
 
@@ -65,7 +69,14 @@ final class TodaysRights {
         return presentNames;
     }
 
-    private boolean hasChosenTime() {
+    @Nullable PastAccess pastOf(Relation relation) {
+SqlTransaction own = context.state().started();
+SqlTransaction past = relation instanceof StoredTable table ? table.pastIn(own) : null;
+if (past == null) return null;
+context.deadline().requireThread();
+return new PastAccess(context.access(), past, past.equals(own) && !hasChosenTime()); }
+
+boolean hasChosenTime() {
         return context.state().pastReads().hasBegun(context.transaction());
     }
 

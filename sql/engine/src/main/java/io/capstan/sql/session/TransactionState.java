@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.access.RoleCommit;
 import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.access.SessionRoles;
@@ -237,7 +238,7 @@ final class TransactionState {
             started.quorumWrites().noteOtherWrites();
         tableLocks.verify();
         advisoryLocks.verifyFor(started, isInBlock());
-        SessionRoles.Committed changedRoles = roles.beforeCommit();
+        RoleCommit changedRoles = roles.beforeCommit();
         try {
             if (notifications.pending().isEmpty()) commitStore();
             else notifications.commit(started, this::commitStore);
@@ -247,7 +248,7 @@ final class TransactionState {
         }
         boolean hasRevoked = revokes;
         end(true);
-        roles.afterCommit(changedRoles.dropped());
+        roles.afterCommit(changedRoles);
         if (hasRevoked) Revocations.announce(roles.context());
     }
 
@@ -373,6 +374,6 @@ final class TransactionState {
         advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
         settings.endTransaction(committed);
         statistics.endTransaction(committed);
-        sagas.endTransaction(committed);
+        sagas.endTransaction(committed); roles.context().activity().forgetExports();
     }
 }

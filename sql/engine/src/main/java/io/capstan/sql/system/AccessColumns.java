@@ -1,5 +1,6 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.access.BuiltInFunctions;
 import io.capstan.sql.access.Rights;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.Securable;
@@ -40,7 +41,7 @@ record AccessColumns(CatalogObjects objects, List<Column> columns, List<@Nullabl
             case "pg_class" -> fillClasses();
             case "pg_namespace" -> fill("nspowner", "nspacl");
             case "pg_type" -> fill("typowner", "typacl");
-            case "pg_proc" -> fill("proowner", "proacl");
+            case "pg_proc" -> fillFunctions();
             case "pg_collation" -> fill("collowner", "");
             case "pg_extension" -> fill("extowner", "");
             case "pg_ts_config" -> fill("cfgowner", "");
@@ -73,7 +74,11 @@ record AccessColumns(CatalogObjects objects, List<Column> columns, List<@Nullabl
         }
     }
 
-    private void fillClasses() {
+    private void fillFunctions() { fill("proowner", "proacl");
+if (!BuiltInFunctions.haveEntries(catalog())) return;
+for (@Nullable Object[] row : rows) FunctionInfo.entry(objects, number(row, at("oid"))).ifPresent(entry -> row[at("proacl")] = acl(AccessList.of(catalog(), entry.oid(), 0))); }
+
+private void fillClasses() {
         fill("relowner", "relacl");
         int enabled = at("relrowsecurity");
         int forced = at("relforcerowsecurity");

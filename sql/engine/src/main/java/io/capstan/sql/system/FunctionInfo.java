@@ -1,5 +1,7 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.access.BuiltInFunctions;
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
@@ -116,7 +118,10 @@ record FunctionInfo(
                                 ")"));
     }
 
-    static int codecOid(SqlType type, String direction) {
+    /// What stands for the function in the catalog, if it has privileges.
+static Optional<CatalogEntry> entry(CatalogObjects objects, long oid) { return find(objects, oid).flatMap(found -> BuiltInFunctions.entry(objects.catalog(), found.signature())); }
+
+static int codecOid(SqlType type, String direction) {
         return FIRST_OID + CODECS.indexOf(TypeProperties.codecName(type, direction));
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sql.system;
 
+import java.util.Comparator;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.api.SqlSagas.Saga;
 import io.capstan.sql.error.SqlErrors;
@@ -52,8 +53,7 @@ final class SagaView {
     private static Optional<RecordValue> one(Arguments call) {
         SystemSession session = CatalogObjects.of(call.context()).session();
         return session.sagas()
-                .flatMap(sagas -> sagas.find(call.text(0)))
-                .filter(saga -> onlyOwner(session).map(saga.owner()::equals).orElse(true))
+                .stream().flatMap(sagas -> sagas.find(session.access().rights().database(), call.text(0)).stream()).filter(saga -> onlyOwner(session).map(saga.owner()::equals).orElse(true)).min(Comparator.comparing(saga -> !saga.owner().equals(session.access().identity().role())))
                 .map(saga ->
                         call.record(
                                 saga.id(),
@@ -72,7 +72,7 @@ final class SagaView {
         if (source == null) return Stream.empty();
         List<Saga> sagas = new ArrayList<>();
         long[] bytes = {0};
-        source.list(
+        source.list(session.access().rights().database(), 
                 onlyOwner(session),
                 saga -> {
                     session.checkInterrupt();

@@ -80,22 +80,14 @@ class EarlierRulesTest {
             })
     void anOwnerMustExist(String start) {
         assertThat(db.outcome(start + "nobody")).isEqualTo("42704");
-        db.execute(start + "postgres");
-    }
-
-    @Test
-    void aDumpOfAnInsecureClusterLoadsUnderAnotherLogin() {
-        assertThat(
-                        db.outcome(
-                                "set check_function_bodies = false; create table t (); alter table t owner to dumper"))
-                .isEqualTo("ALTER TABLE");
+        assertThat(db.outcome(start + "postgres")).isEqualTo("42704"); db.execute("set check_function_bodies = false"); assertThat(db.outcome(start + "dumper")).isEqualTo("42704");
     }
 
     @Test
     void onlyTheMembersOfAnOldSuperuserAreSuperusers() {
         beforeUpgrade("create role founder superuser; create role bob in role founder");
         db.execute(
-                "alter role founder superuser; create role boss superuser; create role ann in role boss");
+                "alter role founder superuser; create role boss superuser; create role ann in role boss; create role eve in role capstan, founder, bob");
         assertThat(db.rows("select rolname from pg_roles where rolsuper and oid <> 10"))
                 .containsExactlyInAnyOrder("founder", "bob", "boss");
         assertThat(db.rows("set session authorization ann; set role boss; show is_superuser"))

@@ -1,5 +1,6 @@
 package io.capstan.sql.store;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
@@ -61,7 +62,7 @@ public final class MemoryKvDatabase implements KvDatabase {
     private volatile boolean replicasAnswer = true;
     private final Deque<Runnable> beforePinnedChanges = new ArrayDeque<>();
     long time;
-    final NavigableMap<Long, Long> timeByUnixMillis = new TreeMap<>();
+    final NavigableMap<Long, Long> timeByUnixMillis = new TreeMap<>(); final Map<Long, Long> exported = new ConcurrentHashMap<>();
     final MemoryNotifications notifications = new MemoryNotifications();
     long roundTrips;
     public long uncheckedReads;

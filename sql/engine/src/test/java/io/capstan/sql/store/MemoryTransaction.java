@@ -1,5 +1,6 @@
 package io.capstan.sql.store;
 
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.TransactionResult.PartRead;
@@ -41,7 +42,7 @@ final class MemoryTransaction implements KvTransaction {
     private final Map<Address, Integer> lockRequests = new LinkedHashMap<>();
     private final Map<KvLocks.SharedKeys, MemoryTransaction> sharers = new LinkedHashMap<>();
     private long writtenBytes;
-    private long snapshot;
+    private long chosenTime; private long snapshot;
 
     MemoryTransaction(
             MemoryKvDatabase database, Isolation isolation, boolean readOnly, WaitLimit limit) {
@@ -56,18 +57,16 @@ final class MemoryTransaction implements KvTransaction {
     public void readBefore(long unixMillis) {
         synchronized (database) {
             var last = database.timeByUnixMillis.lowerEntry(unixMillis);
-            snapshot = last == null ? 0 : last.getValue();
+            snapshot = last == null ? 0 : last.getValue(); chosenTime = HybridTime.ofMillis(unixMillis).previous().value();
         }
     }
 
     @Override
-    public long exportSnapshot() {
-        return snapshot;
-    }
+    public long exportSnapshot() { long time = chosenTime != 0 ? chosenTime : HybridTime.ofMillis(System.currentTimeMillis()).value() + (snapshot & 0xffff); database.exported.put(time, snapshot); return time; }
 
     @Override
     public void useSnapshot(long exported) {
-        snapshot = exported;
+        chosenTime = exported; snapshot = database.exported.getOrDefault(exported, 0L);
     }
 
     @Override

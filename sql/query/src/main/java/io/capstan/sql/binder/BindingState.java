@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.ArrayComparison;
@@ -74,7 +75,10 @@ final class BindingState {
     private final Map<Integer, Integer> outerAggregateLevels = new LinkedHashMap<>();
     private final BitSet namedSlots = new BitSet();
 
-    private final List<FieldRead> fieldReads = new ArrayList<>();
+    /// Shards, aggregates and constants of a plan make calls that the session does not see.
+final List<FunctionDefinition> builtIns = new ArrayList<>();
+
+private final List<FieldRead> fieldReads = new ArrayList<>();
     private final List<RowTypeField> rowTypeFields = new ArrayList<>();
     private @Nullable ExplicitViewText viewText;
     private boolean rowsFollowRelations = true;
@@ -473,7 +477,7 @@ final class BindingState {
                 slots.count(),
                 (long) (nodes + slots.count()) * BYTES_PER_NODE + typeUses.literalBytes(),
                 needs.all(),
-                needs.namedOids(),
+                needs.namedOids(), builtIns,
                 inlined.permissions(),
                 policies.keys(),
                 called,

@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.Estimates;
 import io.capstan.sql.relation.Need;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// executions that it starts.
 public final class BoundStatement {
     private final List<Need> needs;
-    private final List<Integer> namedOids;
+    private final List<Integer> namedOids; private final List<FunctionDefinition> builtIns;
     private final List<InlinedFunctions.Permission> permissions;
     private final List<PolicyBinder.Key> policyKeys;
     private final List<SqlType> parameterTypes;
@@ -40,7 +41,7 @@ public final class BoundStatement {
             int slotCount,
             long planBytes,
             List<Need> needs,
-            List<Integer> namedOids,
+            List<Integer> namedOids, List<FunctionDefinition> builtIns,
             List<InlinedFunctions.Permission> permissions,
             List<PolicyBinder.Key> policyKeys,
             CalledFunctions called,
@@ -50,7 +51,7 @@ public final class BoundStatement {
         this.called = called;
         this.estimates = estimates;
         this.needs = needs;
-        this.namedOids = namedOids;
+        this.namedOids = namedOids; this.builtIns = builtIns;
         this.permissions = permissions;
         this.planBytes = planBytes;
         this.policyKeys = policyKeys;
@@ -128,7 +129,7 @@ public final class BoundStatement {
         for (int oid : namedOids) ((PlanningContext) context).requireUsageFor(oid);
         for (InlinedFunctions.Permission each : permissions)
             if (each.wasHeld()) ((PlanningContext) context).requireExecute(each.routineOid());
-        for (Need each : needs) context.require(each);
+        for (Need each : needs) context.require(each); if (!builtIns.isEmpty() && context instanceof PlanningContext session) builtIns.forEach(session::requireExecute);
     }
 
     /// An estimate of the memory that its plan takes.

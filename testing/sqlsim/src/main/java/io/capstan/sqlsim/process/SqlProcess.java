@@ -1,5 +1,8 @@
 package io.capstan.sqlsim.process;
 
+import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.activity.SoleSession;
+import io.capstan.sql.access.UndoRecord;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.NodeLink;
@@ -57,7 +60,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private final Optional<RequestPort> port;
     private final SimulatedRuntime runtime;
     private final CapstanClient client;
-    private final Engine engine;
+    private final Engine engine; private Optional<AccessPolicy> policy = Optional.empty();
     private final ClusterStore store;
 
     private Consumer<Bytes> answers = _ -> {};
@@ -168,7 +171,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     public SqlSession open(
             String user, String database, Map<String, String> settings, SqlClient sqlClient) {
         return engine.open(
-                store, new OpenSessionRequest(user, database, settings, ++sessions), sqlClient);
+                store, new OpenSessionRequest(user, database, settings, ++sessions), sqlClient, policy, new SoleSession());
     }
 
     /// Its threads and timers stand still for this time, while its node goes on.
@@ -191,7 +194,12 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
                 () -> {});
     }
 
-    /// One run of the background cleaner.
+    /// Makes its later sessions those of a secure cluster.
+public void usePolicy(AccessPolicy users) { policy = Optional.of(users); }
+
+public void settleRoles(UndoRecord record, WaitLimit limit) { engine.settleRoles(store, policy.orElseThrow(), record, limit); }
+
+/// One run of the background cleaner.
     public void removeUnusedStorage(WaitLimit limit) {
         engine.removeUnusedStorage(store, limit);
     }

@@ -1,5 +1,6 @@
 package io.capstan.sqlsim.sink;
 
+import io.capstan.core.time.HybridTime;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.StandingWork;
@@ -72,10 +73,10 @@ public final class SimulatedTarget implements SimulatedJobs.Kind, KeyedFeed.Righ
     }
 
     @Override
-    public void requireTable(String user, String table) {}
+    public void requireTable(String user, String table, HybridTime since) {}
 
     @Override
-    public void requireSqlTable(String user, String database, SqlCatalog known, int oid) {}
+    public void requireSqlTable(String user, String database, SqlCatalog known, int oid, HybridTime since) {}
 
     private final class Connection implements SinkTarget {
         private final StandingJob job;

@@ -45,7 +45,7 @@ function Editor({ rows, call, ...handlers }) {
   const [row] = rows;
   async function save(form) {
     if (!row && (await call('get', form)).rows.length) throw new Error('There is a row with this key already. Edit that one.');
-    return call('write', { ...row, ...form });
+    return call('write', { version: '', ...row, ...form });
   }
   return html`
     <${RowEditor} save=${save} remove=${row && (() => call('write', { ...row, value: null }))} ...${handlers}>

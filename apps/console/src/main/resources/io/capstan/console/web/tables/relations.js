@@ -77,9 +77,14 @@ function Rows({ table, run }) {
 /** Writes only the fields that were touched, so that the others keep their values or get their defaults. */
 function Editor({ table, columns, keyColumns, values, run, ...handlers }) {
   const [changes, setChanges] = useState(new Map());
+  function isUnchanged(name) {
+    const value = values[columns.indexOf(name)];
+    return value === null ? `num_nulls(${identifier(name)}) = 1` : `num_nulls(${identifier(name)}) = 0 AND concat(${identifier(name)}) COLLATE "C" = ${literal(value)}`;
+  }
   async function changeRow(statement) {
-    const answer = await run(`${statement} WHERE ${keyColumns.map(name => equals([name, values[columns.indexOf(name)]])).join(' AND ')}`);
-    if (answer.tag.endsWith(' 0')) throw new Error('The row does not exist any more.');
+    const conditions = [...keyColumns.map(name => equals([name, values[columns.indexOf(name)]])), ...[...changes.keys()].map(isUnchanged)];
+    const answer = await run(`${statement} WHERE ${conditions.join(' AND ')}`);
+    if (answer.tag.endsWith(' 0')) throw new Error('The row does not exist any more, or was changed meanwhile. Load it again.');
     return answer;
   }
   async function save() {

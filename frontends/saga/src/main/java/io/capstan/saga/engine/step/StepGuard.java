@@ -1,5 +1,6 @@
 package io.capstan.saga.engine.step;
 
+import io.capstan.core.Invariant;
 import io.capstan.client.saga.SagaValue;
 import io.capstan.core.Bytes;
 import io.capstan.saga.engine.rules.Attempt;
@@ -66,7 +67,7 @@ final class StepGuard {
 
     private AttemptOutcome act(Supplier<AttemptOutcome> work) {
         return switch (work.get()) {
-            case AttemptOutcome.Done done -> mark(new StepMark.Applied(fit(done.result())));
+            case AttemptOutcome.DoneWithoutResult _ -> throw Invariant.violation("a step in the database has lost its result"); case AttemptOutcome.Done done -> mark(new StepMark.Applied(fit(done.result())));
             case AttemptOutcome.Failure refusal when attempt.isRefusalFinal() ->
                     mark(new StepMark.Tombstone(refusal.reason()));
             case AttemptOutcome.Failure refusal -> {
@@ -80,9 +81,7 @@ final class StepGuard {
         return Results.fit(attempt.plan(), attempt.step(), result)
                 .orElseThrow(() ->
                         StepFailure.denied(
-                                "later steps use more than "
-                                        + Results.MAX_BYTES
-                                        + " bytes of its result"));
+                                Results.TOO_LARGE));
     }
 
     /// An earlier attempt may still be committing. It has read that there is no mark, so it fails.

@@ -1,5 +1,6 @@
 package io.capstan.saga.engine.step;
 
+import io.capstan.saga.store.SagaId;
 import io.capstan.client.saga.SagaValue;
 import io.capstan.client.saga.Template;
 import io.capstan.saga.store.SagaPlan;
@@ -93,7 +94,7 @@ final class Values {
 
     private SagaValue ofSaga() {
         return SagaValue.Fields.NONE
-                .with("id", new SagaValue.Text(plan.id()))
+                .with("id", new SagaValue.Text(SagaId.parse(plan.id()).name()))
                 .with("key", new SagaValue.Text(plan.key(step)));
     }
 

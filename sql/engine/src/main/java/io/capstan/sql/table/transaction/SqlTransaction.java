@@ -1,5 +1,7 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.core.time.HybridTime;
+import io.capstan.sql.schema.AccessList;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
@@ -46,7 +48,7 @@ public final class SqlTransaction {
     private final NestedSnapshots nested;
     private boolean inBlock;
     private boolean readsThePast;
-    private boolean isDump;
+    private boolean isDump; private @Nullable AccessList pastDatabaseAccess;
 
     public SqlTransaction(
             Database database,
@@ -151,7 +153,15 @@ public final class SqlTransaction {
         return readsThePast;
     }
 
-    public Database database() {
+    /// Only if it [#readsThePast].
+public HybridTime pastTime() { return new HybridTime(store.exportSnapshot()); }
+
+/// The privileges on the database at that time.
+public AccessList pastDatabaseAccess() {
+if (pastDatabaseAccess == null) pastDatabaseAccess = DatabaseAccess.in(StoredSettings.decode(store.get(database.keyspace(), StoredSettings.KEY)));
+return pastDatabaseAccess; }
+
+public Database database() {
         return database;
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.sql.store.KvDatabase;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Roles;
 import io.capstan.core.wire.RoleCodec;
@@ -67,25 +68,14 @@ public final class StoredRoles {
         return remember(copy.roles().equals(before.roles()) ? row : copy.row(), database);
     }
 
-    public void change(Database database, UnaryOperator<Roles> edit) {
-        if (!PLACE.existsIn(database.store().keyspacesAtHand())) PLACE.create(database.store());
-        Bytes row =
-                database.computeSeparately(separate -> {
-                    Bytes old =
-                            separate.lock(PLACE.keyspace(), KEY, KvTransaction.LockMode.EXCLUSIVE);
-                    Bytes changed =
-                            RoleCodec.encodeAll(
-                                    edit.apply(RoleCodec.decodeAll(Optional.ofNullable(old))));
-                    if (changed.length() > MAX_BYTES)
-                        throw SqlErrors.of(
-                                SqlState.CONFIGURATION_LIMIT_EXCEEDED,
-                                "all roles together can have at most %s bytes",
-                                MAX_BYTES);
-                    separate.put(PLACE.keyspace(), KEY, changed);
-                    return changed;
-                });
-        remember(Optional.of(row), database);
-    }
+    /// As a part of the transaction. Call [#newest] after its commit.
+public void changeIn(SqlTransaction session, UnaryOperator<Roles> edit) {
+KvDatabase store = session.database().store(); if (!PLACE.existsIn(store.keyspacesAtHand())) PLACE.create(store); KvTransaction transaction = session.storeForOtherWrites();
+Bytes old = transaction.lock(PLACE.keyspace(), KEY, KvTransaction.LockMode.EXCLUSIVE);
+Bytes changed = RoleCodec.encodeAll(edit.apply(RoleCodec.decodeAll(Optional.ofNullable(old))));
+if (changed.length() > MAX_BYTES) throw SqlErrors.of(SqlState.CONFIGURATION_LIMIT_EXCEEDED, "all roles together can have at most %s bytes", MAX_BYTES);
+transaction.put(PLACE.keyspace(), KEY, changed);
+ }
 
     private Roles remember(Optional<Bytes> row, Database database) {
         Copy known = copy;
