@@ -84,6 +84,7 @@ await_successor
 resume_node "$former"
 sleep 5
 
+topics grow bank.public.pgbench_tellers 7
 kill_broker
 said "killed the broker"
 query "$url" 'alter table pgbench_accounts split at values (60000)' >/dev/null

@@ -11,13 +11,15 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// `BROKER set TOPIC NAME VALUE` changes a topic. `BROKER replay FOLDER TOPIC...` reads topics up to a resolved time after now,
+/// `BROKER set TOPIC NAME VALUE` and `BROKER grow TOPIC PARTITIONS` change a topic.
+/// `BROKER replay FOLDER TOPIC...` reads topics up to a resolved time after now,
 /// checks the promises of a sink, and writes each topic's rows to a file.
 public final class Topics {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -66,6 +68,12 @@ public final class Topics {
             var change = new AlterConfigOp(new ConfigEntry(arguments[3], arguments[4]), AlterConfigOp.OpType.SET);
             try (Admin admin = Admin.create(settings)) {
                 admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, arguments[2]), List.of(change))).all().get();
+            }
+            return;
+        }
+        if (arguments[1].equals("grow")) {
+            try (Admin admin = Admin.create(settings)) {
+                admin.createPartitions(Map.of(arguments[2], NewPartitions.increaseTo(Integer.parseInt(arguments[3])))).all().get();
             }
             return;
         }

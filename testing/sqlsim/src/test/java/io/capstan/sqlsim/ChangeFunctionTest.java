@@ -89,7 +89,9 @@ class ChangeFunctionTest extends SimulatedSqlCases {
                 "set role bob");
         String pins =
                 "select count(change->'after'->'pin') from capstan_changes('t', '" + cursor + "')";
-        assertThatThrownBy(() -> run(sql, pins)).hasMessageContaining("the past of table t"); run(sql, "reset role", "grant pg_read_all_history to bob", "set role bob"); assertThat(run(sql, pins)).containsExactly(0L);
+        assertThatThrownBy(() -> run(sql, pins)).hasMessageContaining("the past of table t");
+        run(sql, "reset role", "grant pg_read_all_history to bob", "set role bob");
+        assertThat(run(sql, pins)).containsExactly(0L);
         assertThat(run(sql, "reset role", "alter table t owner to bob", "set role bob", pins))
                 .containsExactly(1L);
     }

@@ -106,7 +106,9 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
     @Override
     public CompletionStage<HttpAnswer> send(HttpCall call) {
         if (exhaustsHeap) throw new OutOfMemoryError("Java heap space");
-        calls.add(call); if (call.method().equals("PUT")) return CompletableFuture.completedStage(new HttpAnswer.TooLarge(1));
+        calls.add(call);
+        if (call.method().equals("PUT"))
+            return CompletableFuture.completedStage(new HttpAnswer.TooLarge(1));
         return CompletableFuture.completedStage(
                 new HttpAnswer.Response(status, new SagaValue.Null(), Duration.ZERO));
     }
@@ -355,19 +357,34 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
                 .hasMessageContaining("cannot own a saga");
     }
 
-@Test void eachDatabaseAndOwnerHasItsOwnIds() {
-String start = "SELECT length(capstan_start_saga('a', '{name: other, steps: [{name: one, sql: select 1}]}'))";
-run(connection, "CREATE USER bob");
-SqlConnection stranger = call(() -> new SqlConnection(connection.process(), "capstan", 9, false, _ -> {}));
-run(stranger, "SET ROLE bob", "BEGIN", start);
-run(connection, startInSql("a", "{\"id\": 1}"));
-run(stranger, "COMMIT");
-assertThat(run(connection, "SELECT 1 FROM capstan_saga('a') WHERE name = 'add' AND id = 'a'")).hasSize(1);
-assertThat(call(() -> engine.find("a", Optional.of("bob"))).orElseThrow().name()).isEqualTo("other");
-assertThatThrownBy(() -> call(() -> engine.find("a"))).hasMessageContaining("a@capstan@bob"); }
+    @Test
+    void eachDatabaseAndOwnerHasItsOwnIds() {
+        String start =
+                "SELECT length(capstan_start_saga('a', '{name: other, steps: [{name: one, sql: select 1}]}'))";
+        run(connection, "CREATE USER bob");
+        SqlConnection stranger =
+                call(() -> new SqlConnection(connection.process(), "capstan", 9, false, _ -> {}));
+        run(stranger, "SET ROLE bob", "BEGIN", start);
+        run(connection, startInSql("a", "{\"id\": 1}"));
+        run(stranger, "COMMIT");
+        assertThat(
+                        run(
+                                connection,
+                                "SELECT 1 FROM capstan_saga('a') WHERE name = 'add' AND id = 'a'"))
+                .hasSize(1);
+        assertThat(call(() -> engine.find("a", Optional.of("bob"))).orElseThrow().name())
+                .isEqualTo("other");
+        assertThatThrownBy(() -> call(() -> engine.find("a")))
+                .hasMessageContaining("a@capstan@bob");
+    }
 
-@Test void anAnswerThatIsTooLargeIsNoNull() {
-start("a", SagaStep.of("call", SagaAction.http("PUT", "http://service/")), SagaStep.of("use", sql("INSERT INTO orders VALUES (1, $1)", "${steps.call}")));
-assertThat(after(2, "a").detail()).contains("has no value");
-assertThat(after(0, "a").steps().getFirst().error()).contains("more than 1 bytes"); }
+    @Test
+    void anAnswerThatIsTooLargeIsNoNull() {
+        start(
+                "a",
+                SagaStep.of("call", SagaAction.http("PUT", "http://service/")),
+                SagaStep.of("use", sql("INSERT INTO orders VALUES (1, $1)", "${steps.call}")));
+        assertThat(after(2, "a").detail()).contains("has no value");
+        assertThat(after(0, "a").steps().getFirst().error()).contains("more than 1 bytes");
+    }
 }

@@ -1,18 +1,9 @@
 package io.capstan.cli.doctor;
 
-import io.capstan.sqlstore.change.CatalogRows;
-import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.core.Bytes;
-import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
-import io.capstan.sql.layout.KeyspaceNames;
-import io.capstan.sql.layout.StorageKeys;
-import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.schema.EarlierRules;
-import java.util.Map;
-import java.util.TreeMap;
+import io.capstan.sqlstore.change.CatalogRows;
 import java.util.function.Consumer;
 
 /// Names the SQL databases that still have the [EarlierRules], once they can be switched off.
@@ -21,15 +12,18 @@ final class SqlRuleChecks {
 
     static void run(CapstanClient client, Consumer<CheckResult> told) {
         if (!client.seemsActive(Feature.CURRENT_SQL_RULES)) return;
-        for (String database : CatalogRows.databases(client)) if (EarlierRules.areOn(CatalogRows.read(client, database).catalog())) told.accept(
-                                    CheckResult.warn(
-                                            "sql",
-                                            "database "
-                                                    + database
-                                                    + " has the wider access rules of earlier releases",
-                                            "once its set-up scripts grant all that PostgreSQL needs, run in it: ALTER DATABASE \""
-                                                    + database
-                                                    + "\" SET "
-                                                    + EarlierRules.SETTING
-                                                    + " = off")); }
+        for (String database : CatalogRows.databases(client))
+            if (EarlierRules.areOn(CatalogRows.read(client, database).catalog()))
+                told.accept(
+                        CheckResult.warn(
+                                "sql",
+                                "database "
+                                        + database
+                                        + " has the wider access rules of earlier releases",
+                                "once its set-up scripts grant all that PostgreSQL needs, run in it: ALTER DATABASE \""
+                                        + database
+                                        + "\" SET "
+                                        + EarlierRules.SETTING
+                                        + " = off"));
+    }
 }

@@ -97,7 +97,8 @@ public final class SinkCommand implements Runnable {
         return server.withClient(
                 terminal,
                 client -> {
-                    noteEarlierRows(sink.name); new StandingJobs(client)
+                    noteEarlierRows(sink.name);
+                    new StandingJobs(client)
                             .create(
                                     KIND,
                                     sink.name,
@@ -208,7 +209,12 @@ public final class SinkCommand implements Runnable {
                 sink,
                 "altered",
                 connection,
-                view -> { SinkDefinition changed = options.appliedTo(view.definition()); if (changed.tables().size() > view.definition().tables().size()) noteEarlierRows(sink.name); return edited(changed, removed == null ? List.of() : removed, Map::remove); });
+                view -> {
+                    SinkDefinition changed = options.appliedTo(view.definition());
+                    if (changed.tables().size() > view.definition().tables().size())
+                        noteEarlierRows(sink.name);
+                    return edited(changed, removed == null ? List.of() : removed, Map::remove);
+                });
     }
 
     @Command(
@@ -338,5 +344,11 @@ public final class SinkCommand implements Runnable {
         }
     }
 
-private void noteEarlierRows(String sink) { terminal.err().println("note: consumers keep the rows that a topic had before its table joined this sink; if there are any, run: capstan sink resync " + sink + " --table TABLE"); }
+    private void noteEarlierRows(String sink) {
+        terminal.err()
+                .println(
+                        "note: consumers keep the rows that a topic had before its table joined this sink; if there are any, run: capstan sink resync "
+                                + sink
+                                + " --table TABLE");
+    }
 }

@@ -1,6 +1,5 @@
 package io.capstan.cli.security;
 
-import io.capstan.sql.access.GrantsByName;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
@@ -12,6 +11,7 @@ import io.capstan.core.access.Privilege;
 import io.capstan.core.access.RoleChange;
 import io.capstan.cql.row.Storage;
 import io.capstan.dynamo.table.TableDefinition;
+import io.capstan.sql.access.GrantsByName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -95,7 +95,11 @@ public final class GrantCommand implements Callable<Integer> {
                             && client.tables().stream()
                                     .noneMatch(table -> isStoredIn(table.name())))
                         terminal.err().println(noteOfAbsence());
-                    if (grants && tables.matches("[^*]+") && !tables.equals(Grant.MONITORING.tables())) terminal.err().println("note: " + GrantsByName.consequence(tables)); client.changeRoles(changes);
+                    if (grants
+                            && tables.matches("[^*]+")
+                            && !tables.equals(Grant.MONITORING.tables()))
+                        terminal.err().println("note: " + GrantsByName.consequence(tables));
+                    client.changeRoles(changes);
                     printResult(client);
                     if (!grants) UnreachedNodes.warn(terminal, server);
                     return ExitCode.OK;

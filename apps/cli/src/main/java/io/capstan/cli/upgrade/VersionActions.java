@@ -29,6 +29,7 @@ record VersionActions(Terminal terminal, ServerOptions server, String command, b
         return withReport(cluster -> {
             if (!json) details.apply(cluster).forEach(terminal.out()::println);
             if (cluster.version().canBeRaised()) listWeakLevels(cluster.version());
+            listCorrections(cluster.version());
             return print(cluster.version());
         });
     }
@@ -46,6 +47,19 @@ record VersionActions(Terminal terminal, ServerOptions server, String command, b
                         return awaitVersion(report.newest());
                     });
         });
+    }
+
+    /// Most come with the program, so they are listed before any node has it.
+    private void listCorrections(VersionReport report) {
+        if (report.active() >= Feature.CURRENT_SQL_RULES.since()) return;
+        var _ =
+                server.withClient(
+                        terminal,
+                        client -> {
+                            Corrections.lines(client)
+                                    .forEach((json ? terminal.err() : terminal.out())::println);
+                            return ExitCode.OK;
+                        });
     }
 
     private void listWeakLevels(VersionReport report) {

@@ -1,13 +1,7 @@
 package io.capstan.console.table;
 
-import io.capstan.client.Requests;
-import io.capstan.core.request.Result;
-import io.capstan.core.consistency.Trait;
-import io.capstan.core.request.Mutation;
-import java.util.concurrent.CompletionException;
-import io.capstan.core.consistency.QuorumPolicy;
-import io.capstan.core.request.Condition;
 import io.capstan.client.ReadOptions;
+import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Receipt;
@@ -20,10 +14,15 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.LevelChoice;
+import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Expiry;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
@@ -32,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 
 /// Lists, reads and changes the rows of key-value tables, for one traced request. Keys, values and
 /// tokens travel as [ByteText].
@@ -47,15 +47,17 @@ public final class RowRequests {
     /// Reads all values of one key.
     public record Get(String table, String level, String key) {}
 
-    /// Without a `value` it deletes. `context`, `expiresMillis` and `version`: those of the row that was read. The version of an absent row is the empty text.
+    /// Without a `value` it deletes. `context`, `expiresMillis` and `version`: those of the row
+    /// that was read. The version of an absent row is the empty text.
     public record Write(
             String table,
             String key,
             Optional<String> value,
             Optional<String> context,
-            Optional<Long> expiresMillis, Optional<String> version) {}
+            Optional<Long> expiresMillis,
+            Optional<String> version) {}
 
-/// `more`: where the next page begins; empty after the last.
+    /// `more`: where the next page begins; empty after the last.
     public record Answer(List<RowText> rows, String more, ReceiptText receipt, String trace) {}
 
     /// One value of a key.
@@ -64,7 +66,8 @@ public final class RowRequests {
             String value,
             long writtenMillis,
             String context,
-            Optional<Long> expiresMillis, String version) {}
+            Optional<Long> expiresMillis,
+            String version) {}
 
     /// The fields of a [Receipt].
     public record ReceiptText(
@@ -126,25 +129,56 @@ public final class RowRequests {
         Bytes key = ByteText.parse(request.key());
         Bytes context = ByteText.parse(request.context().orElse(""));
         Table table = table(request.table());
-List<Condition> conditions = request.version().map(read -> unchanged(table, key, read)).orElse(List.of());
-Mutation change = request.value().isEmpty() ? new Mutation.Delete(key, context) : new Mutation.Put(key, ByteText.parse(request.value().get()), context, request.expiresMillis().map(RowRequests::expiry).orElse(Expiry.NONE));
-Response<Outcome.Done> done;
-try { done = table.withReceipts().command(Requests.operation(conditions, List.of(change))).toCompletableFuture().join(); }
-catch (CompletionException failure) { throw failure.getCause() instanceof CapstanException cause ? cause : failure; }
-if (done.value().result() instanceof Result.ConditionFailed) throw changedMeanwhile();
-return answer(List.of(), 0, Bytes.EMPTY, done.receipt()); }
+        List<Condition> conditions =
+                request.version().map(read -> unchanged(table, key, read)).orElse(List.of());
+        Mutation change =
+                request.value().isEmpty()
+                        ? new Mutation.Delete(key, context)
+                        : new Mutation.Put(
+                                key,
+                                ByteText.parse(request.value().get()),
+                                context,
+                                request.expiresMillis()
+                                        .map(RowRequests::expiry)
+                                        .orElse(Expiry.NONE));
+        Response<Outcome.Done> done;
+        try {
+            done =
+                    table.withReceipts()
+                            .command(Requests.operation(conditions, List.of(change)))
+                            .toCompletableFuture()
+                            .join();
+        } catch (CompletionException failure) {
+            throw failure.getCause() instanceof CapstanException cause ? cause : failure;
+        }
+        if (done.value().result() instanceof Result.ConditionFailed) throw changedMeanwhile();
+        return answer(List.of(), 0, Bytes.EMPTY, done.receipt());
+    }
 
-/// A table that takes no conditions merges the writes from after this look by its own rule.
-private static List<Condition> unchanged(Table table, Bytes key, String read) {
-boolean hasConditions = table.policy().has(Trait.ONE_ORDER) || table.policy().quorum().filter(QuorumPolicy::conditional).isPresent();
-List<Row> rows = table.siblings(key, ReadOptions.at(table.policy().consistency())).rows();
-if (read.isEmpty() ? !rows.isEmpty() : rows.stream().map(RowRequests::version).noneMatch(read::equals)) throw changedMeanwhile();
-if (!hasConditions) return List.of();
-return List.of(rows.isEmpty() ? new Condition.Absent(key) : new Condition.ValueIs(key, rows.getFirst().value())); }
+    /// A table that takes no conditions merges the writes from after this look by its own rule.
+    private static List<Condition> unchanged(Table table, Bytes key, String read) {
+        boolean hasConditions =
+                table.policy().has(Trait.ONE_ORDER)
+                        || table.policy().quorum().filter(QuorumPolicy::conditional).isPresent();
+        List<Row> rows = table.siblings(key, ReadOptions.at(table.policy().consistency())).rows();
+        if (read.isEmpty()
+                ? !rows.isEmpty()
+                : rows.stream().map(RowRequests::version).noneMatch(read::equals))
+            throw changedMeanwhile();
+        if (!hasConditions) return List.of();
+        return List.of(
+                rows.isEmpty()
+                        ? new Condition.Absent(key)
+                        : new Condition.ValueIs(key, rows.getFirst().value()));
+    }
 
-private static String version(Row row) { return row.version().toString(); }
+    private static String version(Row row) {
+        return row.version().toString();
+    }
 
-private static RequestRefusedException changedMeanwhile() { return RequestRefusedException.invalid("the row was changed meanwhile; open it again"); }
+    private static RequestRefusedException changedMeanwhile() {
+        return RequestRefusedException.invalid("the row was changed meanwhile; open it again");
+    }
 
     private static Expiry expiry(long millis) {
         long now = System.currentTimeMillis();
@@ -185,7 +219,8 @@ private static RequestRefusedException changedMeanwhile() { return RequestRefuse
                 value,
                 row.version().millis(),
                 ByteText.ofKey(row.context()),
-                row.expiresAt().map(Instant::toEpochMilli), version(row));
+                row.expiresAt().map(Instant::toEpochMilli),
+                version(row));
     }
 
     private static ReceiptText text(Receipt receipt) {

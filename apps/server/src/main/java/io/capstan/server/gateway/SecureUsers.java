@@ -1,6 +1,5 @@
 package io.capstan.server.gateway;
 
-import io.capstan.core.request.ErrorCode;
 import io.capstan.client.ClientRequest;
 import io.capstan.client.Promise;
 import io.capstan.client.Requester;
@@ -17,6 +16,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.server.security.AuditLog;
@@ -57,16 +57,21 @@ record SecureUsers(
     @Override
     public Optional<String> denial(User user, RemoteClient client, Grant needed) {
         if (!permissions(user).include(needed))
-            return security.access().denial(caller(user.name(), client), needed).or(() -> Optional.of(Permissions.denial(user.name(), needed)));
+            return security.access()
+                    .denial(caller(user.name(), client), needed)
+                    .or(() -> Optional.of(Permissions.denial(user.name(), needed)));
         if (client instanceof SecureClient secure) secure.proved();
         return Optional.empty();
     }
 
     @Override
     public Permissions permissions(User user) {
-        return isDropped(user) ? NONE : security.roles().permissions(user.name()).orElse(NONE); }
+        return isDropped(user) ? NONE : security.roles().permissions(user.name()).orElse(NONE);
+    }
 
-private boolean isDropped(User user) { return !security.roles().created(user.name()).equals(user.created()); }
+    private boolean isDropped(User user) {
+        return !security.roles().created(user.name()).equals(user.created());
+    }
 
     @Override
     public Roles roles() {
@@ -75,7 +80,12 @@ private boolean isDropped(User user) { return !security.roles().created(user.nam
 
     @Override
     public Promise<Outcome> changeRoles(User user, RemoteClient client, List<RoleChange> changes) {
-        if (isDropped(user)) return Promise.of(new Outcome.Refused(ErrorCode.PERMISSION_DENIED, user.name() + " was dropped; log in again")); var sessions =
+        if (isDropped(user))
+            return Promise.of(
+                    new Outcome.Refused(
+                            ErrorCode.PERMISSION_DENIED,
+                            user.name() + " was dropped; log in again"));
+        var sessions =
                 new SessionPool(
                         loop,
                         portAs(caller(user.name(), client), Optional.of(security), node),

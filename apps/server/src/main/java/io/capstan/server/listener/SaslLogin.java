@@ -6,7 +6,6 @@ import io.capstan.server.security.Logins;
 import io.capstan.server.security.Peer;
 import io.capstan.server.security.ScramExchange;
 import io.capstan.serving.session.LoginStep;
-import io.capstan.serving.session.User;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;

@@ -56,9 +56,12 @@ record ClusterAccessPolicy(NodeSecurity security, Caller caller, LocalNode node)
         }
     }
 
-    @Override public void settle(List<RoleChange> changes) { new ClusterAccessPolicy(security, Caller.INTERNAL, node).change(changes); }
+    @Override
+    public void settle(List<RoleChange> changes) {
+        new ClusterAccessPolicy(security, Caller.INTERNAL, node).change(changes);
+    }
 
-/// The cluster knows neither CREATEROLE nor SET ROLE, so the node acts for such a user.
+    /// The cluster knows neither CREATEROLE nor SET ROLE, so the node acts for such a user.
     private Caller actor() {
         if (security.roles()
                 .permissions(caller.user())

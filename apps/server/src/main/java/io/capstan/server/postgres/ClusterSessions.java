@@ -1,6 +1,5 @@
 package io.capstan.server.postgres;
 
-import org.jspecify.annotations.Nullable;
 import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
@@ -39,6 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Opens SQL sessions on the data of the node's cluster.
 ///
@@ -59,7 +59,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
 
     private final SqlMemory memory;
     private final SystemEnvironment environment;
-    private final Engine engine; private @Nullable Thread roleSettler;
+    private final Engine engine;
+    private @Nullable Thread roleSettler;
     private final LocalNode node;
     private final Optional<NodeSecurity> security;
     private final NodeSessions local;
@@ -136,7 +137,17 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         requestJobs();
         if (security.isPresent()) {
             var settings = new RoleSettingsCleanup(engine, store, security.get().roles()::current);
-            security.get().access().onRolesDropped(settings::request); roleSettler = Thread.ofVirtual().name("sql-undecided-roles").start(new UndecidedRoles(engine, quiet, new ClusterAccessPolicy(security.get(), Caller.INTERNAL, node))::keepSettling);
+            security.get().access().onRolesDropped(settings::request);
+            roleSettler =
+                    Thread.ofVirtual()
+                            .name("sql-undecided-roles")
+                            .start(
+                                    new UndecidedRoles(
+                                                    engine,
+                                                    quiet,
+                                                    new ClusterAccessPolicy(
+                                                            security.get(), Caller.INTERNAL, node))
+                                            ::keepSettling);
             security.get().access().sqlFeeds().readCatalogsWith(client);
         }
     }
@@ -221,6 +232,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         jobs.forEach(SqlJob::stop);
         copies.stop();
         batches.stop();
-        if (roleSettler != null) roleSettler.interrupt(); client.close();
+        if (roleSettler != null) roleSettler.interrupt();
+        client.close();
     }
 }

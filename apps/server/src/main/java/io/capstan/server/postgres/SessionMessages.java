@@ -49,8 +49,11 @@ final class SessionMessages {
         out.bool(report.lacksLocks());
         // Earlier releases stop reading here.
         for (SessionReport session : report.sessions()) write(session.work(), out);
-// Release 0.4 stops here.
-for (SessionReport session : report.sessions()) { out.varint(session.work().exportedSnapshots().size()); session.work().exportedSnapshots().forEach(out::i64); }
+        // Release 0.4 stops here.
+        for (SessionReport session : report.sessions()) {
+            out.varint(session.work().exportedSnapshots().size());
+            session.work().exportedSnapshots().forEach(out::i64);
+        }
         return text(out);
     }
 
@@ -60,7 +63,12 @@ for (SessionReport session : report.sessions()) { out.varint(session.work().expo
         boolean lacksLocks = in.bool();
         if (in.remaining() > 0)
             sessions.replaceAll(session -> session.with(session.locks(), readWork(in)));
-        if (in.remaining() > 0) sessions.replaceAll(session -> session.with(session.locks(), session.work().withExports(list(in, WireReader::i64)))); return new NodeSessions.Report(sessions, lacksLocks);
+        if (in.remaining() > 0)
+            sessions.replaceAll(session ->
+                    session.with(
+                            session.locks(),
+                            session.work().withExports(list(in, WireReader::i64))));
+        return new NodeSessions.Report(sessions, lacksLocks);
     }
 
     private static void write(SessionReport.Work work, WireWriter out) {
@@ -80,7 +88,8 @@ for (SessionReport session : report.sessions()) { out.varint(session.work().expo
                         ? new CommandProgress.Report(
                                 in.text(), in.i32(), in.i32(), in.text(), in.i64(), in.i64(),
                                 in.i64())
-                        : null, List.of());
+                        : null,
+                List.of());
     }
 
     private static void write(SessionReport session, WireWriter out) {

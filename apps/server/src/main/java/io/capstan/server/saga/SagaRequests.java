@@ -1,8 +1,5 @@
 package io.capstan.server.saga;
 
-import java.util.Collections;
-import io.capstan.saga.store.SagaId;
-import java.util.stream.IntStream;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.saga.SagaStatus;
 import io.capstan.client.saga.wire.SagaCall;
@@ -18,10 +15,13 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.saga.engine.SagaEngine;
+import io.capstan.saga.store.SagaId;
 import io.capstan.saga.store.SagaPage;
 import io.capstan.server.security.Caller;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Carries out one client's request about sagas, and audits it.
 ///
@@ -58,7 +58,8 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
     private Outcome carryOut(Caller caller, SagaCall call) {
         String user = caller.user();
         return switch (call) {
-            case SagaCall.Start it -> done(it.id(), engine.run(user, it.id(), it.definition(), it.input()));
+            case SagaCall.Start it ->
+                    done(it.id(), engine.run(user, it.id(), it.definition(), it.input()));
             case SagaCall.Check(SagaCall.Start it) -> {
                 engine.check(user, it.id(), it.definition(), it.input());
                 yield rows(List.of(), Bytes.EMPTY);
@@ -86,14 +87,35 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
     }
 
     /// The client goes on with the id that it gets.
-private static Outcome done(String askedId, SagaStatus saga) { return done(List.of(withId(askedId, saga)), Bytes.EMPTY); }
+    private static Outcome done(String askedId, SagaStatus saga) {
+        return done(List.of(withId(askedId, saga)), Bytes.EMPTY);
+    }
 
-/// Only namesakes keep their full ids.
-private static List<SagaStatus> withShortIds(List<SagaStatus> sagas) {
-List<String> names = sagas.stream().map(saga -> SagaId.parse(saga.id()).name()).toList();
-return IntStream.range(0, sagas.size()).mapToObj(i -> Collections.frequency(names, names.get(i)) == 1 ? withId(names.get(i), sagas.get(i)) : sagas.get(i)).toList(); }
+    /// Only namesakes keep their full ids.
+    private static List<SagaStatus> withShortIds(List<SagaStatus> sagas) {
+        List<String> names = sagas.stream().map(saga -> SagaId.parse(saga.id()).name()).toList();
+        return IntStream.range(0, sagas.size())
+                .mapToObj(i ->
+                        Collections.frequency(names, names.get(i)) == 1
+                                ? withId(names.get(i), sagas.get(i))
+                                : sagas.get(i))
+                .toList();
+    }
 
-private static SagaStatus withId(String id, SagaStatus saga) { return new SagaStatus(id, saga.name(), saga.owner(), saga.state(), saga.needsDecision(), saga.detail(), saga.node(), saga.started(), saga.updated(), saga.steps(), saga.timeline()); }
+    private static SagaStatus withId(String id, SagaStatus saga) {
+        return new SagaStatus(
+                id,
+                saga.name(),
+                saga.owner(),
+                saga.state(),
+                saga.needsDecision(),
+                saga.detail(),
+                saga.node(),
+                saga.started(),
+                saga.updated(),
+                saga.steps(),
+                saga.timeline());
+    }
 
     private static Outcome done(List<SagaStatus> sagas, Bytes continuation) {
         List<Row> rows =

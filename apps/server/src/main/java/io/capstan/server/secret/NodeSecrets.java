@@ -27,9 +27,12 @@ public final class NodeSecrets implements Supplier<SecretKeys> {
     private static final String WRONG_FILE =
             "this node's key file shares no key with those of the other nodes; give all nodes the same file";
 
-    private static final String NO_FILE = "other nodes encrypt secrets, and this one has no key file; use another node, or give it the cluster's file (" + SecretKeys.SETTING + ")";
+    private static final String NO_FILE =
+            "other nodes encrypt secrets, and this one has no key file; use another node, or give it the cluster's file ("
+                    + SecretKeys.SETTING
+                    + ")";
 
-private record State(SecretKeys keys, boolean isSettled) {}
+    private record State(SecretKeys keys, boolean isSettled) {}
 
     private final Path data;
     private final ClusterVersion version;
@@ -124,9 +127,12 @@ private record State(SecretKeys keys, boolean isSettled) {}
     /// `others` are the reports of other live nodes; `areAll` says that none is missing.
     synchronized void compareWith(Collection<KeyReport> others, boolean areAll) {
         if (file.isEmpty()) {
-if (others.stream().anyMatch(other -> !other.sealing().isEmpty())) state = new State(SecretKeys.NONE.refusingToSeal(NO_FILE), false);
-else if (areAll) state = new State(SecretKeys.NONE, false);
-return; } List<String> shared = new ArrayList<>(state.keys.ids());
+            if (others.stream().anyMatch(other -> !other.sealing().isEmpty()))
+                state = new State(SecretKeys.NONE.refusingToSeal(NO_FILE), false);
+            else if (areAll) state = new State(SecretKeys.NONE, false);
+            return;
+        }
+        List<String> shared = new ArrayList<>(state.keys.ids());
         String newest = shared.getLast();
         int sharing = 1;
         int strangers = 0;

@@ -1,6 +1,5 @@
 package io.capstan.server.secret;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -35,6 +34,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -42,7 +42,9 @@ import java.util.function.Supplier;
 /// [Resealing], and answers the admin port's pages about secrets.
 public final class SecretService implements NodeService {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration START_INTERVAL = Duration.ofMillis(50); private static final String HAS_KEYS = "has_keys=1"; private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration START_INTERVAL = Duration.ofMillis(50);
+    private static final String HAS_KEYS = "has_keys=1";
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
 
     /// Nodes load a new key a moment apart, which is no problem.
     private static final int CHECKS_BEFORE_LOG = 3;
@@ -65,10 +67,10 @@ public final class SecretService implements NodeService {
     private volatile long resealAtNanos = System.nanoTime();
     private volatile boolean stopped;
 
-/// Whether a node without keys must ask its peers. One that gets keys says so when it asks.
-private final AtomicBoolean peersMayHaveKeys = new AtomicBoolean(true);
+    /// Whether a node without keys must ask its peers. One that gets keys says so when it asks.
+    private final AtomicBoolean peersMayHaveKeys = new AtomicBoolean(true);
 
-private boolean knowsPeers;
+    private boolean knowsPeers;
 
     private String lastProblem = "";
     private long checksWithProblem;
@@ -147,17 +149,32 @@ private boolean knowsPeers;
 
     /// Returns a problem for the log, or nothing.
     private String compareWithPeers() {
-        boolean hasKeys = !secrets.get().ids().isEmpty(); if (knowsPeers && (hasKeys ? secrets.get().isEmpty() || secrets.isSettled() : !peersMayHaveKeys.getAndSet(false))) return "";
+        boolean hasKeys = !secrets.get().ids().isEmpty();
+        if (knowsPeers
+                && (hasKeys
+                        ? secrets.get().isEmpty() || secrets.isSettled()
+                        : !peersMayHaveKeys.getAndSet(false))) return "";
         resealAtNanos = System.nanoTime();
         Optional<NodeStatus> now = status.get().handle((own, _) -> Optional.ofNullable(own)).join();
-        if (now.isEmpty() || now.get().catalogVersion() == 0) { peersMayHaveKeys.set(true); return ""; } knowsPeers = true; if (hasKeys && secrets.get().isEmpty()) return "";
+        if (now.isEmpty() || now.get().catalogVersion() == 0) {
+            peersMayHaveKeys.set(true);
+            return "";
+        }
+        knowsPeers = true;
+        if (hasKeys && secrets.get().isEmpty()) return "";
         Map<String, CompletableFuture<Optional<KeyReport>>> asked = new TreeMap<>();
         for (NodeStatus.PeerStatus peer : now.get().peers())
-            if (peer.liveness() != Liveness.DEAD) asked.put(peer.name(), ask(peer.admin(), hasKeys));
+            if (peer.liveness() != Liveness.DEAD)
+                asked.put(peer.name(), ask(peer.admin(), hasKeys));
         List<KeyReport> reports =
                 asked.values().stream().flatMap(each -> each.join().stream()).toList();
         secrets.compareWith(reports, reports.size() == asked.size());
-        if (!hasKeys) { if (secrets.get().refusal().isPresent() || reports.size() < asked.size()) peersMayHaveKeys.set(true); return ""; } String newest = secrets.report().newest();
+        if (!hasKeys) {
+            if (secrets.get().refusal().isPresent() || reports.size() < asked.size())
+                peersMayHaveKeys.set(true);
+            return "";
+        }
+        String newest = secrets.report().newest();
         asked.values()
                 .removeIf(
                         each -> each.join().filter(its -> its.keys().contains(newest)).isPresent());
@@ -173,7 +190,10 @@ private boolean knowsPeers;
     private CompletableFuture<Optional<KeyReport>> ask(String admin, boolean hasKeys) {
         return CompletableFuture.completedFuture(admin)
                 .thenApply(address ->
-                        HttpRequest.newBuilder(http.uri(address, KeyReport.PATH + (hasKeys ? "?" + HAS_KEYS : "")))
+                        HttpRequest.newBuilder(
+                                        http.uri(
+                                                address,
+                                                KeyReport.PATH + (hasKeys ? "?" + HAS_KEYS : "")))
                                 .timeout(PEER_TIMEOUT)
                                 .build())
                 .thenCompose(request ->
@@ -188,7 +208,11 @@ private boolean knowsPeers;
     public void mountOn(AdminHttp admin) {
         admin.mount(
                 KeyReport.PATH,
-                query -> { if (query.query().equals(HAS_KEYS)) peersMayHaveKeys.set(true); return CompletableFuture.completedStage(AdminResponse.json(secrets.report().json().toString())); });
+                query -> {
+                    if (query.query().equals(HAS_KEYS)) peersMayHaveKeys.set(true);
+                    return CompletableFuture.completedStage(
+                            AdminResponse.json(secrets.report().json().toString()));
+                });
         admin.mount(SecretCounts.PATH, query -> countsFor(query.caller()));
     }
 

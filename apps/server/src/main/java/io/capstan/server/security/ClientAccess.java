@@ -1,6 +1,5 @@
 package io.capstan.server.security;
 
-import io.capstan.core.time.HybridTime;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.LocalNode;
 import io.capstan.client.net.security.SessionSecret;
@@ -19,6 +18,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
+import io.capstan.core.time.HybridTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.AccessKeySealing;
 import io.capstan.node.dispatch.AccessControl;
@@ -41,7 +41,8 @@ public final class ClientAccess implements AccessControl {
 
     /// `connection` tells a session's connections apart. `id` is empty for a client in this
     /// process.
-    private record Session(Caller caller, Optional<ClientId> id, Object connection, HybridTime userCreated) {
+    private record Session(
+            Caller caller, Optional<ClientId> id, Object connection, HybridTime userCreated) {
         boolean owns(Request request) {
             return id.isEmpty()
                     || (id.get().equals(request.id().client())
@@ -87,7 +88,12 @@ public final class ClientAccess implements AccessControl {
 
     /// Holds until the channel closes.
     void register(Caller caller, SessionSecret secret, Channel channel) {
-        Session session = new Session(caller, Optional.of(secret.clientId()), channel, roles.created(caller.user()));
+        Session session =
+                new Session(
+                        caller,
+                        Optional.of(secret.clientId()),
+                        channel,
+                        roles.created(caller.user()));
         sessions.merge(
                 secret.endpoint(),
                 List.of(session),
@@ -129,7 +135,14 @@ public final class ClientAccess implements AccessControl {
 
             @Override
             public void connect(NodeId client, Consumer<Bytes> answers) {
-                sessions.put(client, List.of(new Session(caller, Optional.empty(), this, roles.created(caller.user()))));
+                sessions.put(
+                        client,
+                        List.of(
+                                new Session(
+                                        caller,
+                                        Optional.empty(),
+                                        this,
+                                        roles.created(caller.user()))));
                 node.connect(client, answers);
             }
 
@@ -185,7 +198,8 @@ public final class ClientAccess implements AccessControl {
                             request.id(), new Change(session.caller(), operation, descriptions));
             if (earlier != null && !earlier.operation().equals(operation))
                 auditChange(earlier, "unknown");
-            auditChange(new Change(session.caller(), operation, descriptions), "started"); if (openChanges.size() > MAX_OPEN_CHANGES)
+            auditChange(new Change(session.caller(), operation, descriptions), "started");
+            if (openChanges.size() > MAX_OPEN_CHANGES)
                 auditChange(openChanges.pollFirstEntry().getValue(), "unknown");
         }
         return refusal;
@@ -220,11 +234,17 @@ public final class ClientAccess implements AccessControl {
         Optional<Permissions> permissions = roles.permissions(user);
         if (permissions.isEmpty())
             return denied(user + " is no longer a user; log in as another one");
-        if (session.connection() instanceof Channel channel && !session.userCreated().equals(roles.created(user))) {
-var _ = channel.close();
-return Refusal.refused(ErrorCode.NOT_READY, "the connection is that of an earlier user " + user + "; log in again"); } if (!session.owns(request))
+        if (session.connection() instanceof Channel channel
+                && !session.userCreated().equals(roles.created(user))) {
+            var _ = channel.close();
+            return Refusal.refused(
+                    ErrorCode.NOT_READY,
+                    "the connection is that of an earlier user " + user + "; log in again");
+        }
+        if (!session.owns(request))
             return denied("the request has the id of another session; use your own");
-        return new RequestRules(user, permissions.get(), catalog, request, sqlFeeds, roles).refusal();
+        return new RequestRules(user, permissions.get(), catalog, request, sqlFeeds, roles)
+                .refusal();
     }
 
     private static Optional<Outcome.Refused> denied(String why) {
@@ -262,6 +282,8 @@ return Refusal.refused(ErrorCode.NOT_READY, "the connection is that of an earlie
 
     @Override
     public void catalogUpdated(Catalog catalog) {
-        boolean wasLoaded = roles.isLoaded(); roles.update(catalog); if (!wasLoaded && roles.isLoaded()) audit.open();
+        boolean wasLoaded = roles.isLoaded();
+        roles.update(catalog);
+        if (!wasLoaded && roles.isLoaded()) audit.open();
     }
 }

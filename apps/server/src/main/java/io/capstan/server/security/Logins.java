@@ -1,6 +1,5 @@
 package io.capstan.server.security;
 
-import io.capstan.serving.session.User;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.ongres.scram.common.ScramFunctions;
@@ -13,6 +12,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.server.port.network.ConnectionRefused;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.telemetry.LatestStatus;
+import io.capstan.serving.session.User;
 import io.capstan.sql.access.RoleDefinitions;
 import io.capstan.sql.type.time.DateTimes;
 import java.security.SecureRandom;
@@ -41,9 +41,11 @@ public final class Logins {
                 "log in with a password, or with a certificate from: capstan cert create-client USER");
     }
 
-    public User user(String name) { return new User(name, roles.created(name)); }
+    public User user(String name) {
+        return new User(name, roles.created(name));
+    }
 
-/// The user that the client's certificate names.
+    /// The user that the client's certificate names.
     public Caller byCertificate(Peer peer) {
         Caller caller = claim(peer, peer.certifiedName().orElseThrow(Logins::noLogin));
         if (roles.current().user(caller.user()).isPresent()) return caller;

@@ -1,10 +1,5 @@
 package io.capstan.server.security;
 
-import io.capstan.core.time.HybridTime;
-import io.capstan.sql.access.PastRights;
-import io.capstan.core.transaction.ReadTime;
-import io.capstan.core.request.FeedSpan;
-import io.capstan.core.consistency.Trait;
 import static io.capstan.core.access.Privilege.ADMINISTER;
 import static io.capstan.core.access.Privilege.CREATE;
 import static io.capstan.core.access.Privilege.READ;
@@ -21,6 +16,7 @@ import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableFence;
 import io.capstan.core.catalog.VersionHold;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.GatewayTables;
@@ -31,6 +27,7 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
@@ -42,14 +39,17 @@ import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.kernel.program.Deadline;
 import io.capstan.kernel.program.Partitions;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.router.CopyGate;
+import io.capstan.sql.access.PastRights;
 import java.util.List;
 import java.util.Optional;
 
@@ -77,7 +77,8 @@ final class RequestRules {
     private final Permissions permissions;
     private final Catalog catalog;
     private final Request request;
-    private final SqlFeedGrants sqlFeeds; private final RoleCache roles;
+    private final SqlFeedGrants sqlFeeds;
+    private final RoleCache roles;
 
     /// The caller has checked that the request has the id of its session.
     RequestRules(
@@ -85,7 +86,9 @@ final class RequestRules {
             Permissions permissions,
             Catalog catalog,
             Request request,
-            SqlFeedGrants sqlFeeds, RoleCache roles) { this.roles = roles;
+            SqlFeedGrants sqlFeeds,
+            RoleCache roles) {
+        this.roles = roles;
         this.sqlFeeds = sqlFeeds;
         this.request = request;
         this.user = user;
@@ -116,7 +119,11 @@ final class RequestRules {
     private void check() {
         switch (request.operation()) {
             case Query query when isOpenCatalogRead(target(), query) -> {}
-            case Query query -> { TableEntry table = table(target()); query(table, query); requirePast(table, query); }
+            case Query query -> {
+                TableEntry table = table(target());
+                query(table, query);
+                requirePast(table, query);
+            }
             case Command command
                     when target().equals(TableId.SYSTEM) && VersionHold.isChangeOfHolds(command) ->
                     command.writes().forEach(this::changeHold);
@@ -190,25 +197,39 @@ final class RequestRules {
     }
 
     private void requirePast(TableEntry table, Query query) {
-Permissions kept = roles.forPast(user, permissions, table.name(), earliestTime(table));
-if (kept.equals(permissions)) return;
-try { new RequestRules(user, kept, catalog, request, sqlFeeds, roles).query(table, query); }
-catch (Denied denied) { throw denied.code == ErrorCode.PERMISSION_DENIED ? new Denied(denied.code, PastRights.denial(user, table.name())) : denied; } }
+        Permissions kept = roles.forPast(user, permissions, table.name(), earliestTime(table));
+        if (kept.equals(permissions)) return;
+        try {
+            new RequestRules(user, kept, catalog, request, sqlFeeds, roles).query(table, query);
+        } catch (Denied denied) {
+            throw denied.code == ErrorCode.PERMISSION_DENIED
+                    ? new Denied(denied.code, PastRights.denial(user, table.name()))
+                    : denied;
+        }
+    }
 
-/// The earliest time whose rows the request asks for. A feed without one order shows only present rows.
-private HybridTime earliestTime(TableEntry table) {
-if (request.operation() instanceof FeedPoll poll && table.policy().has(Trait.ONE_ORDER))
- return poll.spans().stream().map(FeedSpan::time).filter(time -> !time.equals(HybridTime.ZERO)).reduce(HybridTime.MAX, HybridTime::min);
-if (request.operation() instanceof TransactionQuery.Read read && (read.time().isExact() || read.time().choice() == ReadTime.Choice.UNCERTAIN)) return read.time().time();
-return request.operation() instanceof Query.Digest digest ? digest.at() : HybridTime.MAX; }
+    /// The earliest time whose rows the request asks for. A feed without one order shows only
+    /// present rows.
+    private HybridTime earliestTime(TableEntry table) {
+        if (request.operation() instanceof FeedPoll poll && table.policy().has(Trait.ONE_ORDER))
+            return poll.spans().stream()
+                    .map(FeedSpan::time)
+                    .filter(time -> !time.equals(HybridTime.ZERO))
+                    .reduce(HybridTime.MAX, HybridTime::min);
+        if (request.operation() instanceof TransactionQuery.Read read
+                && (read.time().isExact() || read.time().choice() == ReadTime.Choice.UNCERTAIN))
+            return read.time().time();
+        return request.operation() instanceof Query.Digest digest ? digest.at() : HybridTime.MAX;
+    }
 
-private void follow(TableEntry table, KeyRange keys) {
+    private void follow(TableEntry table, KeyRange keys) {
         if (permissions.include(Grant.on(READ, table.name()))
                 || !sqlFeeds.decides(table.name(), keys)) {
             requireRange(table, keys.from(), keys.until());
             return;
         }
-        Optional<Outcome.Refused> refusal = sqlFeeds.refusal(user, permissions, table.name(), keys, earliestTime(table));
+        Optional<Outcome.Refused> refusal =
+                sqlFeeds.refusal(user, permissions, table.name(), keys, earliestTime(table));
         if (refusal.isPresent()) throw new Denied(refusal.get().code(), refusal.get().message());
     }
 

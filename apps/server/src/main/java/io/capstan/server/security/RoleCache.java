@@ -1,15 +1,15 @@
 package io.capstan.server.security;
 
-import io.capstan.core.access.RoleTimes;
-import io.capstan.core.time.HybridTime;
-import io.capstan.sql.access.PastRights;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Permissions;
+import io.capstan.core.access.RoleTimes;
 import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.secret.AccessKey;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.RoleCodec;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.sql.access.PastRights;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -21,13 +21,21 @@ public final class RoleCache {
             Optional<Bytes> row,
             Roles roles,
             Map<String, Optional<Permissions>> byUser,
-            Map<String, AccessKey> keys, HybridTime latestGain, Map<String, HybridTime> created) {
+            Map<String, AccessKey> keys,
+            HybridTime latestGain,
+            Map<String, HybridTime> created) {
         Snapshot(Optional<Bytes> row) {
             this(row, RoleCodec.decodeAll(row));
         }
 
         Snapshot(Optional<Bytes> row, Roles roles) {
-            this(row, roles, new ConcurrentHashMap<>(), AccessKey.in(roles), RoleTimes.latest(roles), new ConcurrentHashMap<>());
+            this(
+                    row,
+                    roles,
+                    new ConcurrentHashMap<>(),
+                    AccessKey.in(roles),
+                    RoleTimes.latest(roles),
+                    new ConcurrentHashMap<>());
         }
 
         Optional<Permissions> permissions(String user) {
@@ -74,11 +82,17 @@ public final class RoleCache {
         return now.byUser().computeIfAbsent(user, now::permissions);
     }
 
-/// Tells the user from an earlier one of its name.
-public HybridTime created(String user) { Snapshot now = snapshot; return now.created().computeIfAbsent(user, _ -> RoleTimes.created(now.roles(), user)); }
+    /// Tells the user from an earlier one of its name.
+    public HybridTime created(String user) {
+        Snapshot now = snapshot;
+        return now.created().computeIfAbsent(user, _ -> RoleTimes.created(now.roles(), user));
+    }
 
-/// The part of `today` with which the user reads the table as it was at that time.
-public Permissions forPast(String user, Permissions today, String table, HybridTime time) {
-Snapshot now = snapshot;
-return now.latestGain().isAfter(time) ? PastRights.byName(now.roles(), user, table, time) : today; }
+    /// The part of `today` with which the user reads the table as it was at that time.
+    public Permissions forPast(String user, Permissions today, String table, HybridTime time) {
+        Snapshot now = snapshot;
+        return now.latestGain().isAfter(time)
+                ? PastRights.byName(now.roles(), user, table, time)
+                : today;
+    }
 }

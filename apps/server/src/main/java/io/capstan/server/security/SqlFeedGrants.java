@@ -1,9 +1,5 @@
 package io.capstan.server.security;
 
-import io.capstan.sql.access.PastRights;
-import io.capstan.core.time.HybridTime;
-import io.capstan.sqlstore.change.CatalogRows;
-import io.capstan.core.request.Row;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -16,24 +12,26 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
+import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.access.FeedRights;
+import io.capstan.sql.access.PastRights;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StorageKeys;
-import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.transaction.DatabaseAccess;
 import io.capstan.sql.table.transaction.StoredSettings;
+import io.capstan.sqlstore.change.CatalogRows;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,7 +56,11 @@ public final class SqlFeedGrants {
     private record Owner(String grantName, int tableOid, CatalogRows rows, long seenNanos) {}
 
     private record Copy(
-            Map<Storage, Owner> owners, AccessList access, CatalogRows rows, long readNanos) { SqlCatalog catalog() { return rows.catalog(); } }
+            Map<Storage, Owner> owners, AccessList access, CatalogRows rows, long readNanos) {
+        SqlCatalog catalog() {
+            return rows.catalog();
+        }
+    }
 
     private final Map<String, Copy> copies = new ConcurrentHashMap<>();
     private final Set<String> reading = ConcurrentHashMap.newKeySet();
@@ -82,12 +84,19 @@ public final class SqlFeedGrants {
     }
 
     Optional<Outcome.Refused> refusal(
-            String user, Permissions permissions, String keyspace, KeyRange keys, HybridTime since) {
+            String user,
+            Permissions permissions,
+            String keyspace,
+            KeyRange keys,
+            HybridTime since) {
         String database = KeyspaceNames.databaseOf(keyspace).orElseThrow();
         if (!isCatalog(keyspace, keys))
             return refusal(
                     user,
-                    permissions, database, since, Optional.of(copy ->
+                    permissions,
+                    database,
+                    since,
+                    Optional.of(copy ->
                             Optional.ofNullable(
                                     copy.owners().get(storageOf(keyspace, keys).orElseThrow()))));
         return readsSomethingIn(database, permissions)
@@ -97,26 +106,47 @@ public final class SqlFeedGrants {
 
     /// The same for a table by its oid. `known` decides if the table has been dropped since.
     public Optional<Outcome.Refused> refusal(
-            String user, Permissions permissions, String database, SqlCatalog known, int oid, HybridTime since) {
+            String user,
+            Permissions permissions,
+            String database,
+            SqlCatalog known,
+            int oid,
+            HybridTime since) {
         return refusal(
                 user,
-                permissions, database, since, Optional.of(copy -> {
-                    CatalogRows rows = copy.catalog().object(TableDefinition.class, oid).isPresent() ? copy.rows() : copy.owners().values().stream().filter(owner -> owner.tableOid() == oid).map(Owner::rows).findFirst().orElse(new CatalogRows(known, Map.of())); return Optional.of(ownerOf(database, rows, rows.catalog().table(oid), 0));
+                permissions,
+                database,
+                since,
+                Optional.of(copy -> {
+                    CatalogRows rows =
+                            copy.catalog().object(TableDefinition.class, oid).isPresent()
+                                    ? copy.rows()
+                                    : copy.owners().values().stream()
+                                            .filter(owner -> owner.tableOid() == oid)
+                                            .map(Owner::rows)
+                                            .findFirst()
+                                            .orElse(new CatalogRows(known, Map.of()));
+                    return Optional.of(ownerOf(database, rows, rows.catalog().table(oid), 0));
                 }));
     }
 
     private static Owner ownerOf(
             String database, CatalogRows rows, TableDefinition table, long now) {
         return new Owner(
-                Grant.sqlName(database, rows.catalog().schema(table.schemaOid()).name(), table.name()),
-                table.oid(), rows, now);
+                Grant.sqlName(
+                        database, rows.catalog().schema(table.schemaOid()).name(), table.name()),
+                table.oid(),
+                rows,
+                now);
     }
 
     /// Without a `table` it decides about the catalog.
     private Optional<Outcome.Refused> refusal(
             String user,
             Permissions permissions,
-            String database, HybridTime since, Optional<Function<Copy, Optional<Owner>>> table) {
+            String database,
+            HybridTime since,
+            Optional<Function<Copy, Optional<Owner>>> table) {
         boolean readsByName = readsSomethingIn(database, permissions);
         Copy copy = copyOf(database);
         if (copy == null) return unknownTable();
@@ -145,7 +175,10 @@ public final class SqlFeedGrants {
         if (table.isEmpty()) return Optional.empty();
         Owner owner = table.get().apply(copy).orElse(null);
         if (owner == null) return unknownTable();
-        CatalogRows rows = copy.catalog().entry(owner.tableOid()).isPresent() ? copy.rows() : owner.rows(); FeedRights rights = FeedRights.of(user, roles.get(), database, copy.access(), rows.catalog());
+        CatalogRows rows =
+                copy.catalog().entry(owner.tableOid()).isPresent() ? copy.rows() : owner.rows();
+        FeedRights rights =
+                FeedRights.of(user, roles.get(), database, copy.access(), rows.catalog());
         if (rights.isLimitedByPolicies(owner.tableOid()))
             return denied(
                     "row-level security hides rows of "
@@ -154,8 +187,12 @@ public final class SqlFeedGrants {
                             + user
                             + ", and a feed would show them; follow it as a role with BYPASSRLS");
         Grant needed = Grant.on(Privilege.READ, owner.grantName());
-        if (!permissions.include(needed) && !rights.maySelect(owner.tableOid())) return denied(Permissions.denial(user, needed));
-return new PastRights(roles.get(), since, rows.writtenBy(since)).mayFollow(rights.rights(), owner.tableOid()) ? Optional.empty() : denied(PastRights.denial(user, owner.grantName()));
+        if (!permissions.include(needed) && !rights.maySelect(owner.tableOid()))
+            return denied(Permissions.denial(user, needed));
+        return new PastRights(roles.get(), since, rows.writtenBy(since))
+                        .mayFollow(rights.rights(), owner.tableOid())
+                ? Optional.empty()
+                : denied(PastRights.denial(user, owner.grantName()));
     }
 
     private static Optional<Outcome.Refused> unknownTable() {
@@ -218,8 +255,16 @@ return new PastRights(roles.get(), since, rows.writtenBy(since)).mayFollow(right
         long now = System.nanoTime();
         try {
             CapstanClient own = Objects.requireNonNull(client);
-Bytes settings = own.table(KeyspaceNames.ofDatabase(database)).get(StoredSettings.KEY, ReadOptions.at(Consistency.LINEARIZABLE)).map(Row::value).orElse(null);
-remember(database, DatabaseAccess.in(StoredSettings.decode(settings)), CatalogRows.read(own, database), now);
+            Bytes settings =
+                    own.table(KeyspaceNames.ofDatabase(database))
+                            .get(StoredSettings.KEY, ReadOptions.at(Consistency.LINEARIZABLE))
+                            .map(Row::value)
+                            .orElse(null);
+            remember(
+                    database,
+                    DatabaseAccess.in(StoredSettings.decode(settings)),
+                    CatalogRows.read(own, database),
+                    now);
         } catch (CapstanException unavailable) {
             // The old copy runs out, and the next poll tries again.
         } finally {
@@ -227,8 +272,6 @@ remember(database, DatabaseAccess.in(StoredSettings.decode(settings)), CatalogRo
             reading.remove(database);
         }
     }
-
-    
 
     void remember(String database, AccessList access, CatalogRows rows, long now) {
         Map<Storage, Owner> owners =

@@ -1,8 +1,5 @@
 package io.capstan.server.sink;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
-import org.apache.kafka.common.utils.Utils;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.client.net.CapstanException;
@@ -17,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -31,6 +30,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// Sends each batch in a transaction of Kafka. All runs of a sink have one `transactional.id`, so
@@ -50,7 +50,8 @@ final class KafkaTarget implements SinkTarget {
     private final Optional<SSLContext> tls;
     private final Destinations allowed;
     private final String id;
-    private final List<String> topics; private final SortedMap<String, Integer> partitions;
+    private final List<String> topics;
+    private final SortedMap<String, Integer> partitions;
     private @Nullable KafkaProducer<String, @Nullable String> producer;
     private boolean isRepeating;
     private volatile @Nullable String forbiddenBroker;
@@ -61,7 +62,9 @@ final class KafkaTarget implements SinkTarget {
             Optional<SSLContext> tls,
             Destinations allowed,
             String id,
-            List<String> topics, SortedMap<String, Integer> partitions) { this.partitions = new TreeMap<>(partitions);
+            List<String> topics,
+            SortedMap<String, Integer> partitions) {
+        this.partitions = new TreeMap<>(partitions);
         this.topics = topics;
         this.to = to;
         this.tls = tls;
@@ -91,7 +94,7 @@ final class KafkaTarget implements SinkTarget {
     private void requireTopic(KafkaProducer<?, ?> open, String topic) {
         try {
             // Only a topic that was created anew has fewer.
-partitions.merge(topic, open.partitionsFor(topic).size(), Math::min);
+            partitions.merge(topic, open.partitionsFor(topic).size(), Math::min);
         } catch (TimeoutException late) {
             if (!(late.getCause() instanceof UnknownTopicOrPartitionException)) throw late;
             throw new Failure(Job.NEEDS_DECISION + to + " has no topic " + topic + "; create it");
@@ -170,12 +173,14 @@ partitions.merge(topic, open.partitionsFor(topic).size(), Math::min);
             for (SinkMessage message : messages) {
                 boolean travelsAlone = isRepeating && message.value().length() > MAX_SHARING_LENGTH;
                 if (travelsAlone) open.flush();
-                if (message.kind() != SinkMessage.Kind.MARK) append(message, partitionOf(message), message.value());
+                if (message.kind() != SinkMessage.Kind.MARK)
+                    append(message, partitionOf(message), message.value());
                 else
                     open.partitionsFor(message.topic())
                             .forEach(each -> append(message, each.partition(), message.value()));
                 if (travelsAlone) open.flush();
-                if (message.kind() == SinkMessage.Kind.DELETION) append(message, partitionOf(message), null);
+                if (message.kind() == SinkMessage.Kind.DELETION)
+                    append(message, partitionOf(message), null);
             }
             open.commitTransaction();
             isRepeating = false;
@@ -185,12 +190,18 @@ partitions.merge(topic, open.partitionsFor(topic).size(), Math::min);
         }
     }
 
-    @Override public SortedMap<String, Integer> partitions() { return partitions; }
+    @Override
+    public SortedMap<String, Integer> partitions() {
+        return partitions;
+    }
 
-/// As the client's own partitioner does.
-private int partitionOf(SinkMessage message) { return Utils.toPositive(Utils.murmur2(message.key().getBytes(UTF_8))) % Objects.requireNonNull(partitions.get(message.topic())); }
+    /// As the client's own partitioner does.
+    private int partitionOf(SinkMessage message) {
+        return Utils.toPositive(Utils.murmur2(message.key().getBytes(UTF_8)))
+                % Objects.requireNonNull(partitions.get(message.topic()));
+    }
 
-/// If a record fails, so does the commit. But the client waits for each record of a deleted
+    /// If a record fails, so does the commit. But the client waits for each record of a deleted
     /// topic before it fails, so the batch ends at the first.
     private void append(SinkMessage message, int partition, @Nullable String value) {
         Future<RecordMetadata> sent =

@@ -1,7 +1,5 @@
 package io.capstan.server.sink;
 
-import io.capstan.core.time.HybridTime;
-import io.capstan.sql.access.PastRights;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.core.access.Grant;
@@ -9,7 +7,9 @@ import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.time.HybridTime;
 import io.capstan.server.security.NodeSecurity;
+import io.capstan.sql.access.PastRights;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sqlstore.change.KeyedFeed;
 import java.time.Duration;
@@ -25,12 +25,19 @@ public record OwnerRights(JobNode node, Optional<NodeSecurity> security)
 
     @Override
     public void requireTable(String user, String table, HybridTime since) {
-if (security.isEmpty() || permissionsOf(user).include(Grant.EVERYTHING)) return;
-node.require(user, Grant.on(Privilege.READ, table));
-if (!hasKeptRead(user, table, since)) throw CapstanException.refused(ErrorCode.PERMISSION_DENIED, PastRights.denial(user, table)); }
+        if (security.isEmpty() || permissionsOf(user).include(Grant.EVERYTHING)) return;
+        node.require(user, Grant.on(Privilege.READ, table));
+        if (!hasKeptRead(user, table, since))
+            throw CapstanException.refused(
+                    ErrorCode.PERMISSION_DENIED, PastRights.denial(user, table));
+    }
 
-private boolean hasKeptRead(String user, String table, HybridTime since) {
-return security.orElseThrow().roles().forPast(user, permissionsOf(user), table, since).include(Grant.on(Privilege.READ, table)); }
+    private boolean hasKeptRead(String user, String table, HybridTime since) {
+        return security.orElseThrow()
+                .roles()
+                .forPast(user, permissionsOf(user), table, since)
+                .include(Grant.on(Privilege.READ, table));
+    }
 
     private Permissions permissionsOf(String owner) {
         return security.flatMap(secure -> secure.roles().permissions(owner))
@@ -43,7 +50,8 @@ return security.orElseThrow().roles().forPast(user, permissionsOf(user), table, 
     }
 
     @Override
-    public void requireSqlTable(String user, String database, SqlCatalog known, int oid, HybridTime since) {
+    public void requireSqlTable(
+            String user, String database, SqlCatalog known, int oid, HybridTime since) {
         if (security.isEmpty()) return;
         Permissions held = permissionsOf(user);
         if (hasKeptRead(user, Grant.ALL_TABLES, since)) return;

@@ -1,12 +1,12 @@
 package io.capstan.server.sink;
 
-import io.capstan.sqlstore.sink.SinkProgress;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.job.Destinations;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.sqlstore.sink.SinkDefinition;
+import io.capstan.sqlstore.sink.SinkProgress;
 import io.capstan.sqlstore.sink.SinkTarget;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -26,7 +26,12 @@ public record SinkTargets(Destinations allowed, String cluster) implements SinkT
                 to.usesTls() ? Optional.of(SinkTls.contextOf(to)) : Optional.empty();
         return to.isKafka()
                 ? new KafkaTarget(
-                        to, tls, allowed, "capstan-" + cluster + "-" + job.name(), sink.topics(), SinkProgress.of(job).partitions())
+                        to,
+                        tls,
+                        allowed,
+                        "capstan-" + cluster + "-" + job.name(),
+                        sink.topics(),
+                        SinkProgress.of(job).partitions())
                 : new WebhookTarget(to, tls, allowed, job);
     }
 }

@@ -73,7 +73,8 @@ class SessionPagesTest {
                         new SessionReport.Work(
                                 List.of(10),
                                 new CommandProgress.Report(
-                                        "REINDEX", 10, 11, "initializing", 12, 13, 14), List.of(15L)));
+                                        "REINDEX", 10, 11, "initializing", 12, 13, 14),
+                                List.of(15L)));
         var report = new NodeSessions.Report(List.of(session), true);
         assertThat(SessionMessages.decodeReport(SessionMessages.encode(report))).isEqualTo(report);
     }

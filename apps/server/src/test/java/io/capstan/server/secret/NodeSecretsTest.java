@@ -134,11 +134,14 @@ class NodeSecretsTest {
         assertThat(KeyFile.read(file()).ids()).hasSize(2).endsWith(added);
     }
 
-@Test void aNodeWithoutAFileStoresNoClearTextWhileOthersEncrypt() {
-var node = new NodeSecrets(folder, () -> version);
-node.compareWith(List.of(new KeyReport(List.of("abc"), "abc", "")), true);
-node.compareWith(List.of(), false);
-assertThatThrownBy(() -> node.get().seal("a", Bytes.EMPTY)).hasMessageContaining("no key file");
-node.compareWith(List.of(node.report()), true);
-assertThat(node.get().seal("a", Bytes.EMPTY).isSealed()).isFalse(); }
+    @Test
+    void aNodeWithoutAFileStoresNoClearTextWhileOthersEncrypt() {
+        var node = new NodeSecrets(folder, () -> version);
+        node.compareWith(List.of(new KeyReport(List.of("abc"), "abc", "")), true);
+        node.compareWith(List.of(), false);
+        assertThatThrownBy(() -> node.get().seal("a", Bytes.EMPTY))
+                .hasMessageContaining("no key file");
+        node.compareWith(List.of(node.report()), true);
+        assertThat(node.get().seal("a", Bytes.EMPTY).isSealed()).isFalse();
+    }
 }

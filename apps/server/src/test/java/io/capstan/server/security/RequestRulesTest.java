@@ -81,7 +81,8 @@ class RequestRulesTest {
                         new Permissions(List.of(held)),
                         catalog,
                         request,
-                        new SqlFeedGrants(() -> Roles.INITIAL), new RoleCache())
+                        new SqlFeedGrants(() -> Roles.INITIAL),
+                        new RoleCache())
                 .refusal()
                 .isEmpty();
     }

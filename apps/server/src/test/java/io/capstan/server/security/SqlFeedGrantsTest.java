@@ -1,22 +1,22 @@
 package io.capstan.server.security;
 
-import java.util.Map;
-import io.capstan.core.time.HybridTime;
-import io.capstan.sqlstore.change.CatalogRows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Role;
 import io.capstan.core.access.Roles;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.AclItem;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.transaction.DatabaseAccess;
+import io.capstan.sqlstore.change.CatalogRows;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +38,8 @@ class SqlFeedGrantsTest {
                         "ann",
                         ROLES.permissions("ann"),
                         KeyspaceNames.ofDatabase("shop"),
-                        new KeyRange(prefix, prefix.prefixEnd()), HybridTime.MAX)
+                        new KeyRange(prefix, prefix.prefixEnd()),
+                        HybridTime.MAX)
                 .orElseThrow()
                 .toString();
     }

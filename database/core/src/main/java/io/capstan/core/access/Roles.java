@@ -1,6 +1,5 @@
 package io.capstan.core.access;
 
-import java.util.function.BiPredicate;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
@@ -10,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /// All roles of a cluster at one time. Immutable.
 public final class Roles {
@@ -23,19 +22,21 @@ public final class Roles {
     /// Followed by a role's name: the attribute of a member who may grant that membership.
     public static final String ADMIN_OF = "admin of ";
 
-    /// Followed by a role's name: the attribute of a member who does not inherit [Grant#EVERYTHING] through it.
-public static final String PLAIN_MEMBER_OF = "plain member of ";
+    /// Followed by a role's name: the attribute of a member who does not inherit [Grant#EVERYTHING]
+    /// through it.
+    public static final String PLAIN_MEMBER_OF = "plain member of ";
 
-/// Followed by one of SQL's predefined roles: the attribute of its members.
-public static final String MEMBER_OF = "member of ";
+    /// Followed by one of SQL's predefined roles: the attribute of its members.
+    public static final String MEMBER_OF = "member of ";
 
-/// The attribute of a role to which no row-level security applies.
-public static final String BYPASS_RLS = "bypassrls";
+    /// The attribute of a role to which no row-level security applies.
+    public static final String BYPASS_RLS = "bypassrls";
 
-/// Begins the names of the roles that stand for undecided transactions. SQL gives no role such a name.
-public static final String UNDO_PREFIX = "pg_undo_";
+    /// Begins the names of the roles that stand for undecided transactions. SQL gives no role such
+    /// a name.
+    public static final String UNDO_PREFIX = "pg_undo_";
 
-/// Those of a new cluster.
+    /// Those of a new cluster.
     public static final Roles INITIAL =
             new Roles(
                     List.of(
@@ -67,11 +68,28 @@ public static final String UNDO_PREFIX = "pg_undo_";
 
     /// The role itself, and those whose grants it has.
     public List<Role> withEffective(String name) {
-BiPredicate<String, String> inherits = (member, role) -> !attributes(member).containsKey(NO_INHERIT);
-List<Role> withAllGrants = reachable(byName, name, inherits.and((member, role) -> !attributes(member).containsKey(PLAIN_MEMBER_OF + role)));
-return reachable(byName, name, inherits).stream().map(role -> role.name().equals(name) || (!attributes(role.name()).containsKey(SOLE_SUPERUSER) && withAllGrants.contains(role)) ? role : withoutEverything(role)).toList(); }
+        BiPredicate<String, String> inherits =
+                (member, role) -> !attributes(member).containsKey(NO_INHERIT);
+        List<Role> withAllGrants =
+                reachable(
+                        byName,
+                        name,
+                        inherits.and((member, role) ->
+                                !attributes(member).containsKey(PLAIN_MEMBER_OF + role)));
+        return reachable(byName, name, inherits).stream()
+                .map(role ->
+                        role.name().equals(name)
+                                        || (!attributes(role.name()).containsKey(SOLE_SUPERUSER)
+                                                && withAllGrants.contains(role))
+                                ? role
+                                : withoutEverything(role))
+                .toList();
+    }
 
-private static Role withoutEverything(Role role) { return role.withGrants(role.grants().stream().filter(grant -> !grant.equals(Grant.EVERYTHING)).toList()); }
+    private static Role withoutEverything(Role role) {
+        return role.withGrants(
+                role.grants().stream().filter(grant -> !grant.equals(Grant.EVERYTHING)).toList());
+    }
 
     /// Ordered by name.
     public List<Role> all() {
@@ -103,7 +121,10 @@ private static Role withoutEverything(Role role) { return role.withGrants(role.g
         ArrayDeque<String> open = new ArrayDeque<>(List.of(name));
         while (!open.isEmpty()) {
             Role next = byName.get(open.remove());
-            if (next != null && found.put(next.name(), next) == null ) next.memberOf().stream().filter(other -> inherits.test(next.name(), other)).forEach(open::add);
+            if (next != null && found.put(next.name(), next) == null)
+                next.memberOf().stream()
+                        .filter(other -> inherits.test(next.name(), other))
+                        .forEach(open::add);
         }
         return List.copyOf(found.values());
     }

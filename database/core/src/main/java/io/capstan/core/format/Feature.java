@@ -227,17 +227,18 @@ public enum Feature {
     /// apply. An older node would ignore them.
     CURRENT_SQL_RULES(15),
 
-/// Since when roles have had their rights, and the records of their undecided changes. An older node would keep neither up to date.
-RIGHTS_HISTORY(15),
+    /// Since when roles have had their rights, and the records of their undecided changes. An older
+    /// node would keep neither up to date.
+    RIGHTS_HISTORY(15),
 
-/// Privileges on built-in functions. An older node would ignore them.
-BUILT_IN_PRIVILEGES(15),
+    /// Privileges on built-in functions. An older node would ignore them.
+    BUILT_IN_PRIVILEGES(15),
 
-/// The ids of sagas that belong to a database. An older node would not find such a saga.
-SAGA_SCOPES(15),
+    /// The ids of sagas that belong to a database. An older node would not find such a saga.
+    SAGA_SCOPES(15),
 
-/// The numbers of partitions in the checkpoint of a sink. An older node could not read it.
-SINK_PARTITIONS(15),
+    /// The numbers of partitions in the checkpoint of a sink. An older node could not read it.
+    SINK_PARTITIONS(15),
 
     /// A replica whose state is damaged asks its peers for theirs. An older node would not answer.
     STATE_FETCHES(15);

@@ -135,7 +135,8 @@ public final class RoleEditor {
     }
 
     private Role withoutMembership(Role role, String other) {
-        attributesOf(role.name()).remove(Roles.ADMIN_OF + other); attributesOf(role.name()).remove(Roles.PLAIN_MEMBER_OF + other);
+        attributesOf(role.name()).remove(Roles.ADMIN_OF + other);
+        attributesOf(role.name()).remove(Roles.PLAIN_MEMBER_OF + other);
         return role.withMemberOf(
                 role.memberOf().stream().filter(each -> !each.equals(other)).toList());
     }

@@ -1,19 +1,19 @@
 package io.capstan.node.control;
 
-import io.capstan.core.access.RoleTimes;
-import io.capstan.core.format.Feature;
-import io.capstan.core.time.HybridTime;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.RoleTimes;
 import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.StandingJob;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.secret.SecretUnavailable;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.RoleCodec;
 import io.capstan.kernel.roles.RoleEditor;
 import io.capstan.node.catalog.Catalog;
@@ -33,7 +33,8 @@ record RoleUpdate(
     /// The size of all roles together; a change that exceeds it is refused.
     static final int MAX_BYTES = 512 << 10;
 
-    static RoleUpdate of(Catalog catalog, List<RoleChange> changes, AccessKeySealing sealing, HybridTime now) {
+    static RoleUpdate of(
+            Catalog catalog, List<RoleChange> changes, AccessKeySealing sealing, HybridTime now) {
         List<Condition> conditions =
                 List.of(
                         new Condition.Exists(CatalogKeys.CLUSTER_VERSION),
@@ -55,7 +56,12 @@ record RoleUpdate(
                     List.of(),
                     Refusal.refused(ErrorCode.MALFORMED, "the node " + missing.getMessage()));
         }
-        Bytes value = RoleCodec.encodeAll(catalog.versionRefusal(Feature.RIGHTS_HISTORY, "the time of a grant").isEmpty() ? RoleTimes.stamped(before, editor.result(), changes, now) : editor.result());
+        Bytes value =
+                RoleCodec.encodeAll(
+                        catalog.versionRefusal(Feature.RIGHTS_HISTORY, "the time of a grant")
+                                        .isEmpty()
+                                ? RoleTimes.stamped(before, editor.result(), changes, now)
+                                : editor.result());
         if (value.length() <= MAX_BYTES)
             return new RoleUpdate(
                     conditions,

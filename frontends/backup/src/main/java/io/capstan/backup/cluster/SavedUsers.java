@@ -65,7 +65,11 @@ public record SavedUsers(Roles roles) {
     public int restore(CapstanClient client, boolean withAccessKeys) {
         Roles present = client.roles();
         List<Role> missing =
-                roles.all().stream().filter(role -> present.find(role.name()).isEmpty() && !role.name().startsWith(Roles.UNDO_PREFIX)).toList();
+                roles.all().stream()
+                        .filter(role ->
+                                present.find(role.name()).isEmpty()
+                                        && !role.name().startsWith(Roles.UNDO_PREFIX))
+                        .toList();
         List<RoleChange> changes = new ArrayList<>();
         for (Role role : missing) changes.add(new RoleChange.Create(role.name(), role.canLogIn()));
         for (Role role : missing) {

@@ -1,10 +1,10 @@
 package io.capstan.etcd.auth;
 
-import io.capstan.core.access.RoleTimes;
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.Role;
+import io.capstan.core.access.RoleTimes;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
 import io.capstan.etcd.call.Call;
@@ -63,7 +63,10 @@ public final class Tokens {
                 .map(login -> {
                     if (login.isEmpty() || !isValid(login.get()))
                         return Optional.of(EtcdError.INVALID_TOKEN);
-                    call.identify(new User(login.get().user(), RoleTimes.created(accounts.roles(), login.get().user())));
+                    call.identify(
+                            new User(
+                                    login.get().user(),
+                                    RoleTimes.created(accounts.roles(), login.get().user())));
                     return Optional.empty();
                 });
     }

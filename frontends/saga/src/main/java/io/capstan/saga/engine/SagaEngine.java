@@ -1,10 +1,8 @@
 package io.capstan.saga.engine;
 
-import io.capstan.client.saga.SagaAction;
-import io.capstan.saga.store.SagaId;
-import java.util.stream.Stream;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.saga.SagaAction;
 import io.capstan.client.saga.SagaDefinition;
 import io.capstan.client.saga.SagaStatus;
 import io.capstan.client.saga.SagaValue;
@@ -15,6 +13,7 @@ import io.capstan.core.secret.SecretPages;
 import io.capstan.saga.engine.port.SagaPorts;
 import io.capstan.saga.engine.rules.Takeover;
 import io.capstan.saga.store.RunnerRows;
+import io.capstan.saga.store.SagaId;
 import io.capstan.saga.store.SagaPage;
 import io.capstan.saga.store.SagaPlan;
 import io.capstan.saga.store.SagaReader;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The sagas of a cluster, as one node serves and runs them. Every node has one, and any can answer
 /// any call. The calls wait, and throw a `CapstanException`.
@@ -40,7 +40,7 @@ public final class SagaEngine implements AutoCloseable {
 
     private static final Pattern FULL_ID = Pattern.compile(ID.pattern() + "(@[^/]{1,256})?");
 
-private final SagaTable table;
+    private final SagaTable table;
     private final SagaReader reader;
     private final Runner runner;
     private final RunnerWatch watch;
@@ -68,31 +68,58 @@ private final SagaTable table;
     public SagaStatus run(
             String owner, String id, SagaDefinition definition, SagaValue.Fields input) {
         var plan = new SagaPlan(id, runner.runtime().randomLong(), owner, definition, input);
-        requireValid(id, plan); Optional<StoredSaga> existing = read(id).or(() -> startedBySql(plan));
+        requireValid(id, plan);
+        Optional<StoredSaga> existing = read(id).or(() -> startedBySql(plan));
         StoredSaga saga = existing.orElseGet(() -> create(plan));
         requireSame(saga, plan);
         return saga.record().status();
     }
 
-    private Optional<StoredSaga> read(String fullId) { return reader.find(fullId).flatMap(_ -> runner.store().read(fullId)); }
+    private Optional<StoredSaga> read(String fullId) {
+        return reader.find(fullId).flatMap(_ -> runner.store().read(fullId));
+    }
 
-private Optional<StoredSaga> startedBySql(SagaPlan plan) {
-return reader.inDatabases(plan.id()).stream().filter(id -> id.owner().equals(plan.owner())).flatMap(id -> read(id.toString()).stream()).filter(saga -> saga.plan().isRepeatedBy(plan)).findFirst(); }
+    private Optional<StoredSaga> startedBySql(SagaPlan plan) {
+        return reader.inDatabases(plan.id()).stream()
+                .filter(id -> id.owner().equals(plan.owner()))
+                .flatMap(id -> read(id.toString()).stream())
+                .filter(saga -> saga.plan().isRepeatedBy(plan))
+                .findFirst();
+    }
 
-/// A saga that the owner has started without SQL, or before the upgrade, must not run twice.
-private boolean continuesSagaOfCluster(SagaId id, SagaPlan plan) {
-return reader.find(id.name()).filter(saga -> saga.owner().equals(plan.owner())).flatMap(_ -> runner.store().read(id.name())).map(StoredSaga::plan).filter(old -> old.isRepeatedBy(plan) || old.definition().steps().stream().anyMatch(step -> step.action() instanceof SagaAction.Sql sql && sql.database().equals(id.database()))).isPresent(); }
+    /// A saga that the owner has started without SQL, or before the upgrade, must not run twice.
+    private boolean continuesSagaOfCluster(SagaId id, SagaPlan plan) {
+        return reader.find(id.name())
+                .filter(saga -> saga.owner().equals(plan.owner()))
+                .flatMap(_ -> runner.store().read(id.name()))
+                .map(StoredSaga::plan)
+                .filter(old ->
+                        old.isRepeatedBy(plan)
+                                || old.definition().steps().stream()
+                                        .anyMatch(step ->
+                                                step.action() instanceof SagaAction.Sql sql
+                                                        && sql.database().equals(id.database())))
+                .isPresent();
+    }
 
-/// Like [#run], but the saga exists only if the transaction commits. Its first lease names a
+    /// Like [#run], but the saga exists only if the transaction commits. Its first lease names a
     /// runner that never lives. So any node takes it over within seconds, unless this one has run
     /// the result after the commit.
     Runnable runAtCommit(
-            KvTransaction transaction, String owner, SagaId wanted, SagaDefinition definition, SagaValue.Fields input, boolean plansSql) {
-var asked = new SagaPlan(wanted.toString(), runner.runtime().randomLong(), owner, definition, input);
-requireValid(wanted.name(), asked); requireRoom();
-String id = continuesSagaOfCluster(wanted, asked) ? wanted.name() : asked.id();
-var plan = new SagaPlan(id, asked.instance(), owner, definition, input);
-check(plan, plansSql);
+            KvTransaction transaction,
+            String owner,
+            SagaId wanted,
+            SagaDefinition definition,
+            SagaValue.Fields input,
+            boolean plansSql) {
+        var asked =
+                new SagaPlan(
+                        wanted.toString(), runner.runtime().randomLong(), owner, definition, input);
+        requireValid(wanted.name(), asked);
+        requireRoom();
+        String id = continuesSagaOfCluster(wanted, asked) ? wanted.name() : asked.id();
+        var plan = new SagaPlan(id, asked.instance(), owner, definition, input);
+        check(plan, plansSql);
         table.createUnlessExists();
         StoredSaga saga =
                 runner.store()
@@ -120,20 +147,25 @@ check(plan, plansSql);
         if (!saga.plan().isRepeatedBy(plan))
             throw CapstanException.refused(
                     ErrorCode.SAGA_EXISTS,
-                    "the id " + SagaId.parse(plan.id()).name() + " belongs to another saga; choose another id");
+                    "the id "
+                            + SagaId.parse(plan.id()).name()
+                            + " belongs to another saga; choose another id");
     }
 
     /// Throws what [#run] would about the definition and its input, and changes nothing. A saga
     /// that exists is not checked again.
     public void check(String owner, String id, SagaDefinition definition, SagaValue.Fields input) {
-        var plan = new SagaPlan(id, 0, owner, definition, input); requireValid(id, plan); check(plan, true);
+        var plan = new SagaPlan(id, 0, owner, definition, input);
+        requireValid(id, plan);
+        check(plan, true);
     }
 
     private void check(SagaPlan plan, boolean plansSql) {
         if (reader.find(plan.id()).isEmpty()) runner.steps().check(plan, plansSql);
     }
 
-    private static void requireValid(String name, SagaPlan plan) { if (!ID.matcher(name).matches())
+    private static void requireValid(String name, SagaPlan plan) {
+        if (!ID.matcher(name).matches())
             throw invalid("an id has 1 to 128 letters, digits and the characters . _ : -");
         if (plan.definition().steps().isEmpty()) throw invalid("the saga has no steps");
         if (plan.bytes() > MAX_PLAN_BYTES)
@@ -151,21 +183,32 @@ check(plan, plansSql);
     }
 
     public Optional<SagaStatus> find(String id) {
-        return find(id, Optional.empty()); }
+        return find(id, Optional.empty());
+    }
 
-/// By its full id, or by a name that only one saga has. Without an `owner`, among those of all.
-public Optional<SagaStatus> find(String id, Optional<String> owner) {
-if (!FULL_ID.matcher(id).matches()) return Optional.empty();
-Optional<SagaStatus> exact = reader.find(id).filter(saga -> owner.map(saga.owner()::equals).orElse(true));
-if (exact.isPresent()) return exact;
-List<SagaId> named = reader.inDatabases(id).stream().filter(each -> owner.map(each.owner()::equals).orElse(true)).toList();
-if (named.size() > 1) throw invalid("several sagas have the id " + id + "; name one of " + named);
-return named.stream().findFirst().flatMap(only -> reader.find(only.toString())); }
+    /// By its full id, or by a name that only one saga has. Without an `owner`, among those of all.
+    public Optional<SagaStatus> find(String id, Optional<String> owner) {
+        if (!FULL_ID.matcher(id).matches()) return Optional.empty();
+        Optional<SagaStatus> exact =
+                reader.find(id).filter(saga -> owner.map(saga.owner()::equals).orElse(true));
+        if (exact.isPresent()) return exact;
+        List<SagaId> named =
+                reader.inDatabases(id).stream()
+                        .filter(each -> owner.map(each.owner()::equals).orElse(true))
+                        .toList();
+        if (named.size() > 1)
+            throw invalid("several sagas have the id " + id + "; name one of " + named);
+        return named.stream().findFirst().flatMap(only -> reader.find(only.toString()));
+    }
 
-/// Those of the database with this name, and then that of the cluster.
-List<SagaStatus> findIn(String database, String name) {
-if (!ID.matcher(name).matches()) return List.of();
-return Stream.concat(reader.inDatabases(name).stream(), Stream.of(SagaId.ofCluster(name))).filter(id -> id.isVisibleIn(database)).flatMap(id -> reader.find(id.toString()).stream()).toList(); }
+    /// Those of the database with this name, and then that of the cluster.
+    List<SagaStatus> findIn(String database, String name) {
+        if (!ID.matcher(name).matches()) return List.of();
+        return Stream.concat(reader.inDatabases(name).stream(), Stream.of(SagaId.ofCluster(name)))
+                .filter(id -> id.isVisibleIn(database))
+                .flatMap(id -> reader.find(id.toString()).stream())
+                .toList();
+    }
 
     /// `after` is empty, or [SagaPage#next] of the page before.
     public SagaPage list(Optional<String> owner, boolean unfinishedOnly, Bytes after, int limit) {
@@ -183,7 +226,8 @@ return Stream.concat(reader.inDatabases(name).stream(), Stream.of(SagaId.ofClust
     }
 
     /// Reading the saga first makes the transaction's snapshot include its last change.
-    private SagaStatus change(String given, Function<Takeover, SagaRecord> change) { String id = find(given).orElseThrow(() -> unknown(given)).id();
+    private SagaStatus change(String given, Function<Takeover, SagaRecord> change) {
+        String id = find(given).orElseThrow(() -> unknown(given)).id();
         if (!runner.has(id)) requireRoom();
         StoredSaga saga =
                 runner.store()

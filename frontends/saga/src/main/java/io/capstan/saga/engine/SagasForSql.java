@@ -1,7 +1,5 @@
 package io.capstan.saga.engine;
 
-import java.util.List;
-import io.capstan.saga.store.SagaId;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.client.net.CapstanException;
@@ -13,12 +11,14 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.saga.file.MalformedFileException;
 import io.capstan.saga.file.SagaFile;
 import io.capstan.saga.json.JsonValues;
+import io.capstan.saga.store.SagaId;
 import io.capstan.saga.store.SagaPage;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.KvTransaction;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +45,10 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
             return call(() ->
                     engine.runAtCommit(
                             transaction,
-                            saga.owner(), saga.isScoped() ? new SagaId(saga.id(), saga.database(), saga.owner()) : SagaId.ofCluster(saga.id()),
+                            saga.owner(),
+                            saga.isScoped()
+                                    ? new SagaId(saga.id(), saga.database(), saga.owner())
+                                    : SagaId.ofCluster(saga.id()),
                             file.definition(),
                             input,
                             plansSql));
@@ -57,7 +60,8 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
     }
 
     @Override
-    public List<Saga> find(String database, String id) { return call(() -> engine.findIn(database, id)).stream().map(SagasForSql::row).toList();
+    public List<Saga> find(String database, String id) {
+        return call(() -> engine.findIn(database, id)).stream().map(SagasForSql::row).toList();
     }
 
     @Override
@@ -66,7 +70,9 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
         do {
             Bytes after = next;
             SagaPage page = call(() -> engine.list(owner, false, after, Integer.MAX_VALUE));
-            page.sagas().stream().filter(saga -> SagaId.parse(saga.id()).isVisibleIn(database)).forEach(saga -> each.accept(row(saga)));
+            page.sagas().stream()
+                    .filter(saga -> SagaId.parse(saga.id()).isVisibleIn(database))
+                    .forEach(saga -> each.accept(row(saga)));
             next = page.next();
         } while (!next.isEmpty());
     }
@@ -83,7 +89,8 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
             steps.add(SagaValue.fields(fields).toJson());
         }
         // SQL's text has no zero byte, which a service's answer may have.
-        return new Saga(SagaId.parse(saga.id()).name(),
+        return new Saga(
+                SagaId.parse(saga.id()).name(),
                 saga.name(),
                 saga.owner(),
                 saga.state().name().toLowerCase(Locale.ROOT),

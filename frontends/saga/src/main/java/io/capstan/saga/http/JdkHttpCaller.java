@@ -140,7 +140,10 @@ public final class JdkHttpCaller implements HttpCaller, AutoCloseable {
                         .firstValue("Retry-After")
                         .map(JdkHttpCaller::retryAfter)
                         .orElse(Duration.ZERO);
-        if (response.body().isEmpty() && response.statusCode() / 100 == 2) return new HttpAnswer.TooLarge(LimitedBody.MAX_BYTES); return new HttpAnswer.Response(response.statusCode(), response.body().orElseGet(SagaValue.Null::new), retryAfter);
+        if (response.body().isEmpty() && response.statusCode() / 100 == 2)
+            return new HttpAnswer.TooLarge(LimitedBody.MAX_BYTES);
+        return new HttpAnswer.Response(
+                response.statusCode(), response.body().orElseGet(SagaValue.Null::new), retryAfter);
     }
 
     /// RFC 9110, section 10.2.3: seconds, or a date.

@@ -1,6 +1,5 @@
 package io.capstan.saga.http;
 
-import java.util.Optional;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the body of an answer as JSON, else as text. An empty one is null, and a too large one absent. The JDK's
-/// own limit would fail the call, although its status says what has happened.
+/// Reads the body of an answer as JSON, else as text. An empty one is null, and a too large one
+/// absent. The JDK's own limit would fail the call, although its status says what has happened.
 final class LimitedBody implements HttpResponse.BodySubscriber<Optional<SagaValue>> {
     /// The rest of a longer body is not read.
     static final int MAX_BYTES = 256 << 10;
@@ -81,8 +81,10 @@ final class LimitedBody implements HttpResponse.BodySubscriber<Optional<SagaValu
     public void onComplete() {
         String text = text().replaceFirst("^\uFEFF", "");
         body.complete(
-                Optional.of(text.isBlank()
-                        ? new SagaValue.Null()
-                        : JsonValues.tryParse(text).orElseGet(() -> new SagaValue.Text(text))));
+                Optional.of(
+                        text.isBlank()
+                                ? new SagaValue.Null()
+                                : JsonValues.tryParse(text)
+                                        .orElseGet(() -> new SagaValue.Text(text))));
     }
 }

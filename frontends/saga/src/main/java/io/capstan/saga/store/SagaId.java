@@ -6,13 +6,23 @@ package io.capstan.saga.store;
 /// @param name what the user has chosen
 /// @param database empty, like `owner`, if the name is one of the whole cluster
 public record SagaId(String name, String database, String owner) {
-static final String SEPARATOR = "@";
+    static final String SEPARATOR = "@";
 
-public static SagaId ofCluster(String name) { return new SagaId(name, "", ""); }
+    public static SagaId ofCluster(String name) {
+        return new SagaId(name, "", "");
+    }
 
-public static SagaId parse(String full) { String[] parts = full.split(SEPARATOR, 3); return parts.length == 3 ? new SagaId(parts[0], parts[1], parts[2]) : ofCluster(full); }
+    public static SagaId parse(String full) {
+        String[] parts = full.split(SEPARATOR, 3);
+        return parts.length == 3 ? new SagaId(parts[0], parts[1], parts[2]) : ofCluster(full);
+    }
 
-public boolean isVisibleIn(String other) { return database.isEmpty() || database.equals(other); }
+    public boolean isVisibleIn(String other) {
+        return database.isEmpty() || database.equals(other);
+    }
 
-@Override public String toString() { return database.isEmpty() ? name : String.join(SEPARATOR, name, database, owner); }
+    @Override
+    public String toString() {
+        return database.isEmpty() ? name : String.join(SEPARATOR, name, database, owner);
+    }
 }

@@ -16,7 +16,11 @@ public record SagaPlan(
 
     /// The idempotency key of a step's action.
     public String key(int step) {
-        return SagaId.parse(id).name() + "." + HexFormat.of().toHexDigits(instance) + "." + step(step).name();
+        return SagaId.parse(id).name()
+                + "."
+                + HexFormat.of().toHexDigits(instance)
+                + "."
+                + step(step).name();
     }
 
     public int bytes() {

@@ -38,12 +38,21 @@ public final class SagaReader {
     }
 
     /// The ids with this name that belong to a database.
-public List<SagaId> inDatabases(String name) {
-if (!sagas.exists()) return List.of();
-Bytes prefix = SagaKeys.record(name + SagaId.SEPARATOR);
-return sagas.call(table -> { List<SagaId> ids = new ArrayList<>(); table.scan(prefix, prefix.prefixEnd(), NEWEST, row -> ids.add(SagaId.parse(SagaKeys.idOf(row.key())))); return ids; }); }
+    public List<SagaId> inDatabases(String name) {
+        if (!sagas.exists()) return List.of();
+        Bytes prefix = SagaKeys.record(name + SagaId.SEPARATOR);
+        return sagas.call(table -> {
+            List<SagaId> ids = new ArrayList<>();
+            table.scan(
+                    prefix,
+                    prefix.prefixEnd(),
+                    NEWEST,
+                    row -> ids.add(SagaId.parse(SagaKeys.idOf(row.key()))));
+            return ids;
+        });
+    }
 
-public SagaPage list(Optional<String> owner, boolean unfinishedOnly, Bytes after, int limit) {
+    public SagaPage list(Optional<String> owner, boolean unfinishedOnly, Bytes after, int limit) {
         if (!sagas.exists()) return new SagaPage(List.of(), Bytes.EMPTY);
         Bytes index = unfinishedOnly ? SagaKeys.OPEN : SagaKeys.STARTED;
         return sagas.call(table -> {

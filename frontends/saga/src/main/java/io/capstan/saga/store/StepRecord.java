@@ -102,9 +102,11 @@ public record StepRecord(
         return reached(StepStatus.State.DONE, attempts, Optional.of(value), "");
     }
 
-    public StepRecord doneWithoutResult(String why) { return reached(StepStatus.State.DONE, attempts, Optional.empty(), why); }
+    public StepRecord doneWithoutResult(String why) {
+        return reached(StepStatus.State.DONE, attempts, Optional.empty(), why);
+    }
 
-public StepRecord givenUp(String why) {
+    public StepRecord givenUp(String why) {
         return reached(StepStatus.State.FAILED, attempts, result, why);
     }
 

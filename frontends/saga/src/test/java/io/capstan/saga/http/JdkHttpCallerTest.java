@@ -67,7 +67,8 @@ class JdkHttpCallerTest {
                 .isEqualTo(response(201, SagaValue.of(Map.of("seat", 7)), 0));
         assertThat(answered("429 Busy", "\r\nRetry-After: 3", "later"))
                 .isEqualTo(response(429, SagaValue.of("later"), 3));
-        assertThat(answered("200 OK", "", "x".repeat(LimitedBody.MAX_BYTES + 1))).isEqualTo(new HttpAnswer.TooLarge(LimitedBody.MAX_BYTES));
+        assertThat(answered("200 OK", "", "x".repeat(LimitedBody.MAX_BYTES + 1)))
+                .isEqualTo(new HttpAnswer.TooLarge(LimitedBody.MAX_BYTES));
     }
 
     @Test

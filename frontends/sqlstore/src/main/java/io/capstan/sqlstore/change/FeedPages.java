@@ -38,10 +38,14 @@ public record FeedPages(CapstanClient client) implements SqlChanges {
         }
     }
 
-    @Override public long startOf(Wanted wanted) {
-return List.of(SCAN, NOW).contains(wanted.cursor()) ? wanted.snapshot() : SqlFeed.oldestTime(parse(wanted.cursor())).orElseThrow().value(); }
+    @Override
+    public long startOf(Wanted wanted) {
+        return List.of(SCAN, NOW).contains(wanted.cursor())
+                ? wanted.snapshot()
+                : SqlFeed.oldestTime(parse(wanted.cursor())).orElseThrow().value();
+    }
 
-private SqlFeed open(Wanted wanted) {
+    private SqlFeed open(Wanted wanted) {
         FeedOptions options = FeedOptions.DEFAULT.withResolvedInterval(POLL);
         boolean scans = wanted.cursor().equals(SCAN);
         boolean starts = scans || wanted.cursor().equals(NOW);

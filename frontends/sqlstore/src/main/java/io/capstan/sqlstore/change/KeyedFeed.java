@@ -21,7 +21,8 @@ public interface KeyedFeed extends AutoCloseable {
         void requireTable(String user, String table, HybridTime since);
 
         /// `known`: a catalog that has the table, which may have been dropped since.
-        void requireSqlTable(String user, String database, SqlCatalog known, int oid, HybridTime since);
+        void requireSqlTable(
+                String user, String database, SqlCatalog known, int oid, HybridTime since);
     }
 
     /// What has arrived. `memory` grants the bytes for large values. Throws once the feed has

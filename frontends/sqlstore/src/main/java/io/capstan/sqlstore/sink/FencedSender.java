@@ -1,10 +1,10 @@
 package io.capstan.sqlstore.sink;
 
-import io.capstan.core.format.Feature;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.client.net.job.JobRun;
 import io.capstan.core.catalog.StandingJob;
+import io.capstan.core.format.Feature;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +29,8 @@ final class FencedSender implements AutoCloseable {
 
     private final JobRun run;
     private final SinkTarget target;
-    private final CapstanClient client; private final ClientRuntime runtime;
+    private final CapstanClient client;
+    private final ClientRuntime runtime;
     private final ArrayDeque<SinkMessage> waiting = new ArrayDeque<>();
     private long waitingLength;
     private long maxBatchLength = MAX_BATCH_LENGTH;
@@ -38,7 +39,8 @@ final class FencedSender implements AutoCloseable {
     private long leaseEndNanos = Long.MIN_VALUE;
     private boolean isOpen;
 
-    FencedSender(JobRun run, SinkTarget target, CapstanClient client) { this.client = client;
+    FencedSender(JobRun run, SinkTarget target, CapstanClient client) {
+        this.client = client;
         this.run = run;
         this.target = target;
         runtime = client.runtime();
@@ -125,11 +127,20 @@ final class FencedSender implements AutoCloseable {
     }
 
     private StandingJob.Checkpoint withPartitions(StandingJob.Checkpoint checkpoint) {
-if (target.partitions().isEmpty() || (SinkProgress.of(run.job()).partitions().isEmpty() && !client.seemsActive(Feature.SINK_PARTITIONS))) return checkpoint;
-SinkProgress old = SinkProgress.CODEC.decode(checkpoint.state());
-return new SinkProgress(old.database(), old.sender(), old.delivered(), old.tables(), target.partitions()).checkpoint(SinkDefinition.CODEC.decode(run.job().definition())); }
+        if (target.partitions().isEmpty()
+                || (SinkProgress.of(run.job()).partitions().isEmpty()
+                        && !client.seemsActive(Feature.SINK_PARTITIONS))) return checkpoint;
+        SinkProgress old = SinkProgress.CODEC.decode(checkpoint.state());
+        return new SinkProgress(
+                        old.database(),
+                        old.sender(),
+                        old.delivered(),
+                        old.tables(),
+                        target.partitions())
+                .checkpoint(SinkDefinition.CODEC.decode(run.job().definition()));
+    }
 
-@Override
+    @Override
     public void close() {
         isOpen = false;
         target.close();

@@ -1,7 +1,5 @@
 package io.capstan.sqlstore.sink;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
 import io.capstan.client.saga.wire.CodecParts;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.StandingJob;
@@ -11,6 +9,8 @@ import io.capstan.core.wire.HybridTimeCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// The state in a sink's checkpoint.
@@ -18,13 +18,20 @@ import java.util.stream.Stream;
 /// @param sender the last process that may have sent anything; empty if none has
 /// @param delivered counts messages
 /// @param partitions by topic, over how many partitions its keys are spread until its next resync
-public record SinkProgress(String database, String sender, long delivered, List<Position> tables, SortedMap<String, Integer> partitions) {
+public record SinkProgress(
+        String database,
+        String sender,
+        long delivered,
+        List<Position> tables,
+        SortedMap<String, Integer> partitions) {
     public static final Codec<SinkProgress> CODEC =
             CodecParts.versioned(1, SinkProgress::write, SinkProgress::read);
 
-    public SinkProgress(String database, String sender, long delivered, List<Position> tables) { this(database, sender, delivered, tables, new TreeMap<>()); }
+    public SinkProgress(String database, String sender, long delivered, List<Position> tables) {
+        this(database, sender, delivered, tables, new TreeMap<>());
+    }
 
-/// Their order is stored.
+    /// Their order is stored.
     public enum Stage {
         /// The feed continues at the cursor in `text`.
         FOLLOWING,
@@ -71,7 +78,8 @@ public record SinkProgress(String database, String sender, long delivered, List<
                     .write(each.stage, out.text(each.table).varint(each.generation));
             HybridTimeCodec.INSTANCE.write(each.time, out.i32(each.oid));
             out.text(each.text);
-        } partitions.forEach((topic, count) -> out.text(topic).varint(count));
+        }
+        partitions.forEach((topic, count) -> out.text(topic).varint(count));
     }
 
     private static SinkProgress read(WireReader in) {
@@ -79,9 +87,15 @@ public record SinkProgress(String database, String sender, long delivered, List<
                 in.text(),
                 in.text(),
                 in.varint(),
-                Stream.generate(() -> readPosition(in)).limit(in.count()).toList(), readPartitions(in)); }
+                Stream.generate(() -> readPosition(in)).limit(in.count()).toList(),
+                readPartitions(in));
+    }
 
-private static SortedMap<String, Integer> readPartitions(WireReader in) { SortedMap<String, Integer> counts = new TreeMap<>(); while (in.remaining() > 0) counts.put(in.text(), in.varintAsInt()); return counts; }
+    private static SortedMap<String, Integer> readPartitions(WireReader in) {
+        SortedMap<String, Integer> counts = new TreeMap<>();
+        while (in.remaining() > 0) counts.put(in.text(), in.varintAsInt());
+        return counts;
+    }
 
     private static Position readPosition(WireReader in) {
         return new Position(

@@ -1,15 +1,14 @@
 package io.capstan.sqlstore.sink;
 
-import io.capstan.core.time.HybridTime;
-import java.util.function.BiConsumer;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.JobRun;
+import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.memory.MemoryAccount;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.sqlstore.change.KeyedFeed;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /// One run of a sink: takes the changes of its tables in rounds, sends them, and saves checkpoints.
 ///

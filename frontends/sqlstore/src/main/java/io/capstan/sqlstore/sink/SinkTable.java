@@ -1,6 +1,5 @@
 package io.capstan.sqlstore.sink;
 
-import java.util.function.BiConsumer;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.catalog.Job;
@@ -16,6 +15,7 @@ import io.capstan.sqlstore.sink.SinkProgress.Stage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -104,11 +104,15 @@ final class SinkTable implements AutoCloseable {
 
     /// Gives out what has arrived. Returns false if its feed has just ended.
     boolean take(
-            Consumer<SinkMessage> out, BiConsumer<KeyedFeed, HybridTime> requireReadable, LongPredicate memory) {
+            Consumer<SinkMessage> out,
+            BiConsumer<KeyedFeed, HybridTime> requireReadable,
+            LongPredicate memory) {
         KeyedFeed open = feed;
         if (open == null) return true;
         try {
-            HybridTime since = open.oldestTime(); KeyedFeed.Batch batch = open.take(memory); requireReadable.accept(open, since);
+            HybridTime since = open.oldestTime();
+            KeyedFeed.Batch batch = open.take(memory);
+            requireReadable.accept(open, since);
             long nowMillis = client.runtime().wallMillis();
             batch.changes()
                     .flatMap(change -> change.byKeyText().stream())

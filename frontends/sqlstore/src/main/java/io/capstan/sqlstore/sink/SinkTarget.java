@@ -1,12 +1,12 @@
 package io.capstan.sqlstore.sink;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.StandingJob;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The system to which one run of a sink sends. Only one thread uses it, and it connects in
 /// [#open].
@@ -47,10 +47,14 @@ public interface SinkTarget extends AutoCloseable {
     /// connections of this sink afterwards.
     void open();
 
-    /// By topic, over how many partitions it spreads the keys. It has those of the job's checkpoint, and after [#open] all. So added partitions move no key away from its earlier messages.
-default SortedMap<String, Integer> partitions() { return new TreeMap<>(); }
+    /// By topic, over how many partitions it spreads the keys. It has those of the job's
+    /// checkpoint, and after [#open] all. So added partitions move no key away from its earlier
+    /// messages.
+    default SortedMap<String, Integer> partitions() {
+        return new TreeMap<>();
+    }
 
-/// If it cannot: for how long after [#send] was called the target may still process the
+    /// If it cannot: for how long after [#send] was called the target may still process the
     /// messages.
     Optional<Duration> unfencedTime();
 

@@ -1,6 +1,5 @@
 package io.capstan.sqlstore.sink;
 
-import java.util.SortedMap;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.JobRun;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Sinks as a kind of standing job.
@@ -60,9 +60,17 @@ public final class SinkWork implements StandingWork {
             throw CapstanException.refused(
                     ErrorCode.MALFORMED, "a sink keeps its database; create another");
         List<Position> positions = positions(job, sink, before.tables());
-SortedMap<String, Integer> partitions = new TreeMap<>(before.partitions());
-partitions.keySet().retainAll(positions.stream().filter(each -> each.stage() != Stage.RESYNCING).map(each -> sink.topicOf(each.table())).toList());
-return new SinkProgress(sink.database(), before.sender(), before.delivered(), positions, partitions).checkpoint(sink);
+        SortedMap<String, Integer> partitions = new TreeMap<>(before.partitions());
+        partitions
+                .keySet()
+                .retainAll(
+                        positions.stream()
+                                .filter(each -> each.stage() != Stage.RESYNCING)
+                                .map(each -> sink.topicOf(each.table()))
+                                .toList());
+        return new SinkProgress(
+                        sink.database(), before.sender(), before.delivered(), positions, partitions)
+                .checkpoint(sink);
     }
 
     /// The new tables start at one time, so their scans are one snapshot.
@@ -121,7 +129,9 @@ return new SinkProgress(sink.database(), before.sender(), before.delivered(), po
                         sink,
                         new Position(table, generation, Stage.FOLLOWING, 0, HybridTime.ZERO, ""))) {
             follower.begin(start);
-            follower.feed().orElseThrow().requireReadable(rights, job.owner(), follower.position().time());
+            follower.feed()
+                    .orElseThrow()
+                    .requireReadable(rights, job.owner(), follower.position().time());
             return follower.position();
         }
     }

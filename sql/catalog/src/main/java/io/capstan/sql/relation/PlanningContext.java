@@ -26,8 +26,8 @@ public interface PlanningContext extends StatementContext {
     /// Fails with 42501 unless the user may call the routine.
     void requireExecute(int routineOid);
 
-/// The same for a built-in function.
-void requireExecute(FunctionDefinition function);
+    /// The same for a built-in function.
+    void requireExecute(FunctionDefinition function);
 
     /// Fails with 42501 unless the user has USAGE of the routine's schema.
     void requireUsageFor(int routineOid);

@@ -32,11 +32,12 @@ public enum ObjectProperty {
     /// `on` or `off` for the [EarlierRules] of an object, or of the database under the oid 0.
     EARLIER_RULES(57),
 
-/// The [AccessGain]s of one commit. An object can have several such entries.
-ACCESS_GAINS(70),
+    /// The [AccessGain]s of one commit. An object can have several such entries.
+    ACCESS_GAINS(70),
 
-/// Under the oid 0: the name and parameter types of a built-in function. The entry is the parent of its [AccessList].
-BUILT_IN_FUNCTION(71),
+    /// Under the oid 0: the name and parameter types of a built-in function. The entry is the
+    /// parent of its [AccessList].
+    BUILT_IN_FUNCTION(71),
 
     /// The oids of the foreign keys, from or to the table, that writes to it do not enforce.
     DISABLED_FOREIGN_KEYS(2);
@@ -53,9 +54,11 @@ BUILT_IN_FUNCTION(71),
         return entry.column() >= FIRST_COLUMN;
     }
 
-    public boolean isIn(ObjectComment entry) { return entry.column() == column; }
+    public boolean isIn(ObjectComment entry) {
+        return entry.column() == column;
+    }
 
-/// The words; none if the object does not have the property.
+    /// The words; none if the object does not have the property.
     public List<String> of(SqlCatalog catalog, int objectOid) {
         if (catalog.childrenOf(ObjectComment.class, objectOid).isEmpty()) return List.of();
         return entries(catalog, objectOid).stream().flatMap(entry -> entry.text().lines()).toList();

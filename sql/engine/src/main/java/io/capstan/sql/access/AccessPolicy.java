@@ -13,8 +13,8 @@ public interface AccessPolicy {
     /// Applies all changes or none. The engine has checked that the session may make them.
     void change(List<RoleChange> changes);
 
-/// The same as the node, since the changes may have taken the rights of the user.
-void settle(List<RoleChange> changes);
+    /// The same as the node, since the changes may have taken the rights of the user.
+    void settle(List<RoleChange> changes);
 
     /// `password` may already be a verifier in PostgreSQL's notation.
     PasswordVerifier verifier(String password);

@@ -28,8 +28,6 @@ public interface AccessSession extends TableContext {
 
     boolean grantsByName();
 
-    
-
     /// A catalog that was committed after the snapshot which the transaction keeps, if there is
     /// one.
     @Nullable SqlCatalog laterCatalog();
@@ -37,9 +35,9 @@ public interface AccessSession extends TableContext {
     /// Undoes the changes that the work makes to settings.
     <T> T keepingSettings(Supplier<T> work);
 
-/// Null if the session reads the present rows of the relation.
-@Nullable PastAccess pastOf(Relation relation);
+    /// Null if the session reads the present rows of the relation.
+    @Nullable PastAccess pastOf(Relation relation);
 
-/// The [#laterCatalog] or else that [of rights][#catalogOfRights]. It needs no transaction.
-SqlCatalog newestKnownCatalog();
+    /// The [#laterCatalog] or else that [of rights][#catalogOfRights]. It needs no transaction.
+    SqlCatalog newestKnownCatalog();
 }

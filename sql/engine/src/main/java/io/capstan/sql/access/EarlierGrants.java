@@ -1,6 +1,5 @@
 package io.capstan.sql.access;
 
-import java.util.function.Predicate;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.AclItem;
 import io.capstan.sql.schema.CatalogEntry;
@@ -14,6 +13,7 @@ import io.capstan.sql.syntax.PrivilegeClass;
 import io.capstan.sql.syntax.SqlPrivilege;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Keeps the scripts of earlier releases working, in which a GRANT on a table needed no second one
@@ -23,14 +23,16 @@ public record EarlierGrants(Rights rights) {
     private static final int WRITING = SqlPrivilege.bits("awd");
 
     /// The lists of schemas and sequences that give each role what these rules imply.
-    public static List<AccessList> writtenOut(SessionAccess access, Predicate<CatalogEntry> isWanted) {
+    public static List<AccessList> writtenOut(
+            SessionAccess access, Predicate<CatalogEntry> isWanted) {
         SqlCatalog catalog = access.rights().catalog();
         List<EarlierGrants> roles =
                 access.roles().newest().all().stream()
                         .map(role -> new EarlierGrants(access.rights().of(access.identityOf(role))))
                         .toList();
         return Stream.concat(
-                        catalog.schemas().stream().filter(isWanted)
+                        catalog.schemas().stream()
+                                .filter(isWanted)
                                 .flatMap(schema ->
                                         listOf(
                                                 schema,
@@ -40,7 +42,8 @@ public record EarlierGrants(Rights rights) {
                                                                 !role.rights.mayUse(schema)
                                                                         && role.reachAnyIn(schema))
                                                         .toList())),
-                        catalog.sequences().stream().filter(isWanted)
+                        catalog.sequences().stream()
+                                .filter(isWanted)
                                 .flatMap(sequence ->
                                         listOf(
                                                 sequence,

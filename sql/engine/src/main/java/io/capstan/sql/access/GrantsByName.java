@@ -1,12 +1,12 @@
 package io.capstan.sql.access;
 
-import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.RoleChange;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.AccessDdl;
@@ -62,7 +62,11 @@ public record GrantsByName(SessionAccess access, CatalogNamespace names, AccessD
                             changes,
                             implied);
         }
-        if (change.grants() && !changes.isEmpty() && target.entry() instanceof RelationDefinition relation) notices.accept(Notice.of(consequence(relation.name()))); if (!changes.isEmpty()) access.roles().add(changes);
+        if (change.grants()
+                && !changes.isEmpty()
+                && target.entry() instanceof RelationDefinition relation)
+            notices.accept(Notice.of(consequence(relation.name())));
+        if (!changes.isEmpty()) access.roles().add(changes);
         if (implied.isEmpty()) return;
         List<String> keyValueTables =
                 names.catalogWithKeyValueTables().tables().stream()
@@ -165,6 +169,10 @@ public record GrantsByName(SessionAccess access, CatalogNamespace names, AccessD
         return WRITE_WORDS.contains(word) ? List.of(Privilege.WRITE) : List.of();
     }
 
-/// What whoever gives a grant on one name must know.
-public static String consequence(String table) { return "this grant is on the name " + table + ": it stays when that table is dropped or renamed, and covers any table that takes the name"; }
+    /// What whoever gives a grant on one name must know.
+    public static String consequence(String table) {
+        return "this grant is on the name "
+                + table
+                + ": it stays when that table is dropped or renamed, and covers any table that takes the name";
+    }
 }

@@ -1,8 +1,8 @@
 package io.capstan.sql.access;
 
-import io.capstan.core.access.Roles;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
+import io.capstan.core.access.Roles;
 import io.capstan.sql.schema.AclItem;
 import java.util.Collections;
 import java.util.List;

@@ -26,10 +26,15 @@ public record LargeObjectRights(LargeObjects objects, SessionAccess access) {
     }
 
     /// For the object as it was, whose list says nothing about who belonged to its roles.
-public void requireKept(LargeObject object, SqlPrivilege privilege, PastRights past) {
-if (!access.rights().owns(securable(object)) && !access.rights().of(past.kept(access.identity())).isListed(securable(object), privilege.bit())) throw access.audited(securable(object).denial()); }
+    public void requireKept(LargeObject object, SqlPrivilege privilege, PastRights past) {
+        if (!access.rights().owns(securable(object))
+                && !access.rights()
+                        .of(past.kept(access.identity()))
+                        .isListed(securable(object), privilege.bit()))
+            throw access.audited(securable(object).denial());
+    }
 
-public void requireOwner(LargeObject object) {
+    public void requireOwner(LargeObject object) {
         if (!access.rights().owns(securable(object)))
             throw access.audited(securable(object).notOwner());
     }

@@ -185,7 +185,11 @@ public record RoleDefinitions(SessionAccess access, TypeContext types, Consumer<
                                     graph().shown(member), graph().shown(role))));
             return;
         }
-        if (graph().isSuperuser(role) && !graph().memberOf(member).contains(role) && !access.hasEarlierRules()) setAttribute(member, Roles.PLAIN_MEMBER_OF + role, ""); if (RoleGraph.isPredefined(role)) setAttribute(member, Roles.MEMBER_OF + role, "");
+        if (graph().isSuperuser(role)
+                && !graph().memberOf(member).contains(role)
+                && !access.hasEarlierRules())
+            setAttribute(member, Roles.PLAIN_MEMBER_OF + role, "");
+        if (RoleGraph.isPredefined(role)) setAttribute(member, Roles.MEMBER_OF + role, "");
         else add(new RoleChange.AddMembership(/* role= */ member, /* memberOf= */ role));
         if (admin) setAttribute(member, Roles.ADMIN_OF + role, "");
     }
@@ -251,7 +255,9 @@ public record RoleDefinitions(SessionAccess access, TypeContext types, Consumer<
         for (Role member : before.roles().all()) {
             if (!member.memberOf().contains(role)) continue;
             add(new RoleChange.AddMembership(member.name(), newName));
-            for (String mark : List.of(Roles.ADMIN_OF, Roles.PLAIN_MEMBER_OF)) if (before.attribute(member.name(), mark + role).isPresent()) setAttribute(member.name(), mark + newName, "");
+            for (String mark : List.of(Roles.ADMIN_OF, Roles.PLAIN_MEMBER_OF))
+                if (before.attribute(member.name(), mark + role).isPresent())
+                    setAttribute(member.name(), mark + newName, "");
         }
         add(new RoleChange.Drop(role, false));
     }

@@ -29,11 +29,10 @@ public record RoleGraph(Roles roles, String firstName) {
     public static final String READ_ALL_DATA = "pg_read_all_data";
     public static final String WRITE_ALL_DATA = "pg_write_all_data";
     public static final String READ_ALL_STATS = "pg_read_all_stats";
-    public static final String READ_ALL_HISTORY = "pg_read_all_history"; public static final String SIGNAL_BACKEND = "pg_signal_backend";
+    public static final String READ_ALL_HISTORY = "pg_read_all_history";
+    public static final String SIGNAL_BACKEND = "pg_signal_backend";
     public static final int FIRST_OID = 10;
     private static final int FIRST_DERIVED_OID = 1 << 30;
-
-    
 
     private record Predefined(String name, int oid) {}
 
@@ -50,7 +49,8 @@ public record RoleGraph(Roles roles, String firstName) {
                     new Predefined("pg_write_server_files", 4570),
                     new Predefined("pg_execute_server_program", 4571),
                     new Predefined(SIGNAL_BACKEND, 4200),
-                    new Predefined("pg_checkpoint", 4544), new Predefined(READ_ALL_HISTORY, 12_949));
+                    new Predefined("pg_checkpoint", 4544),
+                    new Predefined(READ_ALL_HISTORY, 12_949));
 
     public String shown(String role) {
         return role.equals(FIRST) ? firstName : role;
@@ -64,7 +64,8 @@ public record RoleGraph(Roles roles, String firstName) {
         return Stream.concat(
                         PREDEFINED.stream().map(Predefined::name),
                         roles.all().stream().map(Role::name))
-                .filter(role -> !UndoRecord.isOne(roles, role)).distinct()
+                .filter(role -> !UndoRecord.isOne(roles, role))
+                .distinct()
                 .toList();
     }
 
@@ -133,7 +134,8 @@ public record RoleGraph(Roles roles, String firstName) {
         List<String> found =
                 new ArrayList<>(roles.find(role).map(Role::memberOf).orElse(List.of()));
         for (String attribute : roles.attributes(role).keySet())
-            if (attribute.startsWith(Roles.MEMBER_OF)) found.add(attribute.substring(Roles.MEMBER_OF.length()));
+            if (attribute.startsWith(Roles.MEMBER_OF))
+                found.add(attribute.substring(Roles.MEMBER_OF.length()));
         return found;
     }
 

@@ -70,7 +70,16 @@ public record Securable(
                                     object.name(),
                                     classOf(object.kind()),
                                     stored);
-                    case ObjectComment property -> BuiltInFunctions.nameIn(property).map(name -> new Securable("function", name, PrivilegeClass.FUNCTION, stored)).orElse(null); case SchemaObject _ -> null;
+                    case ObjectComment property ->
+                            BuiltInFunctions.nameIn(property)
+                                    .map(name ->
+                                            new Securable(
+                                                    "function",
+                                                    name,
+                                                    PrivilegeClass.FUNCTION,
+                                                    stored))
+                                    .orElse(null);
+                    case SchemaObject _ -> null;
                 });
     }
 

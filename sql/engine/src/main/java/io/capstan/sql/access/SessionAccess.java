@@ -1,10 +1,10 @@
 package io.capstan.sql.access;
 
-import io.capstan.sql.function.FunctionDefinition;
-import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.AccessList;
@@ -49,7 +49,8 @@ public final class SessionAccess {
     /// The owner of the innermost running SECURITY DEFINER routine.
     private @Nullable String definer;
 
-    private boolean isRestricted; private boolean checksBuiltIns;
+    private boolean isRestricted;
+    private boolean checksBuiltIns;
     private boolean auditsRefusals = true;
     private Identity identity = Identity.FIRST;
     private @Nullable RoleGraph graphOfIdentity;
@@ -84,10 +85,7 @@ public final class SessionAccess {
             return Identity.FIRST;
         RoleGraph graph = roles.graph();
         if (!graph.equals(graphOfIdentity) || !identity.role().equals(role)) {
-            identity =
-                    roles.hasLogin()
-                            ? Identity.of(role, graph)
-                            : Identity.withoutRights(role);
+            identity = roles.hasLogin() ? Identity.of(role, graph) : Identity.withoutRights(role);
             graphOfIdentity = graph;
         }
         return identity;
@@ -154,7 +152,8 @@ public final class SessionAccess {
         return session.transaction().schema().hasEarlierRules();
     }
 
-    /// The role of OWNER TO.  Under the earlier rules, a role that does not exist gives only a notice.
+    /// The role of OWNER TO. Under the earlier rules, a role that does not exist gives only a
+    /// notice.
     public Optional<String> newOwner(RoleName name, Consumer<Notice> notices) {
         SqlException undefined = RoleGraph.undefined(name.name());
         if (name.kind() == RoleName.Kind.PUBLIC) throw undefined;
@@ -164,7 +163,8 @@ public final class SessionAccess {
             notices.accept(Notice.of("the owner stays the same: " + undefined.getMessage()));
             return role;
         }
-        throw undefined.withHint("Create the role first. To load a dump without its owners, use --no-owner.");
+        throw undefined.withHint(
+                "Create the role first. To load a dump without its owners, use --no-owner.");
     }
 
     /// For the user of another session. Every name that is no role is a superuser of an insecure
@@ -248,15 +248,23 @@ public final class SessionAccess {
 
     public void require(Need need) {
         Identity who = identityIn(need.viewOid());
-        if (who.isSuperuser()) { if (need.viewOid() != 0 && !isSuperuser()) requirePast(need); return; } require(need, who); requirePast(need);
+        if (who.isSuperuser()) {
+            if (need.viewOid() != 0 && !isSuperuser()) requirePast(need);
+            return;
+        }
+        require(need, who);
+        requirePast(need);
         // A commit notices changes of the tables that it writes, but not of views.
         if (need.viewOid() != 0 || need.relation() instanceof View)
             session.transaction().verifyCatalog();
     }
 
-    private void requirePast(Need need) { PastAccess past = session.pastOf(need.relation()); if (past != null) past.require(need); }
+    private void requirePast(Need need) {
+        PastAccess past = session.pastOf(need.relation());
+        if (past != null) past.require(need);
+    }
 
-/// Whether a call would pass the checks of the routine and of its body.
+    /// Whether a call would pass the checks of the routine and of its body.
     public boolean mayRun(int routineOid, List<Need> needs, List<Integer> namedOids) {
         auditsRefusals = false;
         try {
@@ -329,17 +337,24 @@ public final class SessionAccess {
     }
 
     /// Calls of built-in functions are checked once the session has seen privileges on any.
-public void noteCatalog(SqlCatalog catalog) { checksBuiltIns |= BuiltInFunctions.haveEntries(catalog); }
+    public void noteCatalog(SqlCatalog catalog) {
+        checksBuiltIns |= BuiltInFunctions.haveEntries(catalog);
+    }
 
-public void requireExecute(FunctionDefinition function) {
-if (!checksBuiltIns || function.isOperator() || function.body() instanceof UserRoutine.Body || isSuperuser()) return;
-SqlCatalog catalog = session.newestKnownCatalog();
-CatalogEntry entry = BuiltInFunctions.entry(catalog, function.signature()).orElse(null);
-if (entry == null) return;
-Securable object = Securable.of(catalog, entry).orElseThrow();
-if (!new Rights(identity(), catalog, database().name(), readsDatabaseAccess).isListed(object, SqlPrivilege.EXECUTE.bit())) throw audited(object.denial()); }
+    public void requireExecute(FunctionDefinition function) {
+        if (!checksBuiltIns
+                || function.isOperator()
+                || function.body() instanceof UserRoutine.Body
+                || isSuperuser()) return;
+        SqlCatalog catalog = session.newestKnownCatalog();
+        CatalogEntry entry = BuiltInFunctions.entry(catalog, function.signature()).orElse(null);
+        if (entry == null) return;
+        Securable object = Securable.of(catalog, entry).orElseThrow();
+        if (!new Rights(identity(), catalog, database().name(), readsDatabaseAccess)
+                .isListed(object, SqlPrivilege.EXECUTE.bit())) throw audited(object.denial());
+    }
 
-/// For an object that a statement has named with its schema.
+    /// For an object that a statement has named with its schema.
     public void requireUsage(int schemaOid) {
         if (isSuperuser()) return;
         rights().catalog()

@@ -1,19 +1,19 @@
 package io.capstan.sql.access;
 
-import io.capstan.core.access.RoleTimes;
-import io.capstan.core.time.HybridTime;
-import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.RoleTimes;
 import io.capstan.core.access.Roles;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.roles.RoleEditor;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StoredRoles;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,8 @@ public final class SessionRoles {
 
     private final @Nullable AccessPolicy policy;
     private final StoredRoles stored;
-    private final String login; private final HybridTime loginCreated;
+    private final String login;
+    private final HybridTime loginCreated;
     private final List<Pending> pending = new ArrayList<>();
     private String firstName = RoleGraph.FIRST;
     private LongSupplier lastSavepoint = () -> 0;
@@ -44,7 +45,10 @@ public final class SessionRoles {
     public SessionRoles(Optional<AccessPolicy> policy, StoredRoles stored, String login) {
         this.policy = policy.orElse(null);
         this.stored = stored;
-        this.login = login; loginCreated = policy.map(secure -> RoleTimes.created(secure.roles(), login)).orElse(HybridTime.ZERO);
+        this.login = login;
+        loginCreated =
+                policy.map(secure -> RoleTimes.created(secure.roles(), login))
+                        .orElse(HybridTime.ZERO);
     }
 
     /// Call it first. `keyspaces` are all that exist.
@@ -70,9 +74,13 @@ public final class SessionRoles {
     }
 
     /// False while its user cannot log in, and for good once it is dropped.
-boolean hasLogin() { return policy == null || (graph().canLogIn(login) && RoleTimes.created(graph().roles(), login).equals(loginCreated)); }
+    boolean hasLogin() {
+        return policy == null
+                || (graph().canLogIn(login)
+                        && RoleTimes.created(graph().roles(), login).equals(loginCreated));
+    }
 
-/// The name by which the session knows the first superuser.
+    /// The name by which the session knows the first superuser.
     public String firstName() {
         return firstName;
     }
@@ -180,13 +188,21 @@ boolean hasLogin() { return policy == null || (graph().canLogIn(login) && RoleTi
     }
 
     /// Call it just before the transaction commits.
-public RoleCommit commit(SqlTransaction transaction, long sessionToken) {
-List<RoleChange> changes = pending.stream().map(Pending::change).toList();
-Roles after = graph().roles();
-rollbackTo(Long.MIN_VALUE);
-return policy == null ? RoleCommit.inRow(changes, stored, transaction) : RoleCommit.inCluster(changes, RoleDifference.between(after, Objects.requireNonNull(base)), policy, transaction, sessionToken); }
+    public RoleCommit commit(SqlTransaction transaction, long sessionToken) {
+        List<RoleChange> changes = pending.stream().map(Pending::change).toList();
+        Roles after = graph().roles();
+        rollbackTo(Long.MIN_VALUE);
+        return policy == null
+                ? RoleCommit.inRow(changes, stored, transaction)
+                : RoleCommit.inCluster(
+                        changes,
+                        RoleDifference.between(after, Objects.requireNonNull(base)),
+                        policy,
+                        transaction,
+                        sessionToken);
+    }
 
-static Roles edited(Roles roles, List<RoleChange> changes) {
+    static Roles edited(Roles roles, List<RoleChange> changes) {
         var editor = new RoleEditor(roles);
         for (RoleChange change : changes)
             editor.apply(change)

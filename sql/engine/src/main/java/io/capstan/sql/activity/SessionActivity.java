@@ -1,12 +1,11 @@
 package io.capstan.sql.activity;
 
-import io.capstan.sql.error.SqlErrors;
-import java.util.stream.Stream;
 import io.capstan.sql.activity.SessionReport.Progress;
 import io.capstan.sql.activity.SessionReport.State;
 import io.capstan.sql.activity.SessionReport.Wait;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.TransactionStatus;
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.table.transaction.TableLocks;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What one session is doing. Its own thread writes it; other threads call [#report] and
@@ -24,9 +24,9 @@ public final class SessionActivity {
     private static final int MAX_QUERY_CHARACTERS = 1023;
 
     /// A transaction that exports more snapshots fails with 54000.
-private static final int MAX_EXPORTS = 10_000;
+    private static final int MAX_EXPORTS = 10_000;
 
-/// A call that may have to wait. `startMicros` is 0 until it is known to.
+    /// A call that may have to wait. `startMicros` is 0 until it is known to.
     private record Call(Wait kind, Supplier<List<LockGroup>> awaited, long startMicros) {}
 
     private final OpenSessionRequest request;
@@ -39,7 +39,8 @@ private static final int MAX_EXPORTS = 10_000;
     private volatile List<TrackedTransaction> transactions = List.of();
     private volatile Supplier<List<TableLocks.Entry>> tableLocks = List::of;
     private volatile Supplier<List<Integer>> writtenTables = List::of;
-    private volatile List<Long> exportedSnapshots = List.of(); private volatile boolean cancelled;
+    private volatile List<Long> exportedSnapshots = List.of();
+    private volatile boolean cancelled;
     private volatile boolean terminated;
     private long idleMicros;
 
@@ -87,13 +88,20 @@ private static final int MAX_EXPORTS = 10_000;
     }
 
     public void noteExport(long snapshot) {
-if (exportedSnapshots.contains(snapshot)) return;
-if (exportedSnapshots.size() == MAX_EXPORTS) throw SqlErrors.of(SqlState.PROGRAM_LIMIT_EXCEEDED, "a transaction can export at most %s snapshots", MAX_EXPORTS);
-exportedSnapshots = Stream.concat(exportedSnapshots.stream(), Stream.of(snapshot)).toList(); }
+        if (exportedSnapshots.contains(snapshot)) return;
+        if (exportedSnapshots.size() == MAX_EXPORTS)
+            throw SqlErrors.of(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "a transaction can export at most %s snapshots",
+                    MAX_EXPORTS);
+        exportedSnapshots = Stream.concat(exportedSnapshots.stream(), Stream.of(snapshot)).toList();
+    }
 
-public void forgetExports() { if (!exportedSnapshots.isEmpty()) exportedSnapshots = List.of(); }
+    public void forgetExports() {
+        if (!exportedSnapshots.isEmpty()) exportedSnapshots = List.of();
+    }
 
-public void setApplication(String name) {
+    public void setApplication(String name) {
         application = name;
     }
 
@@ -222,7 +230,8 @@ public void setApplication(String name) {
                 running.startMicros(),
                 locks,
                 tableLocks.get(),
-                new SessionReport.Work(writtenTables.get(), commandProgress.report(), exportedSnapshots));
+                new SessionReport.Work(
+                        writtenTables.get(), commandProgress.report(), exportedSnapshots));
     }
 
     private static Progress withoutPassword(Progress progress) {

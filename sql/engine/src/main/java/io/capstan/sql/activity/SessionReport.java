@@ -1,6 +1,5 @@
 package io.capstan.sql.activity;
 
-import io.capstan.sql.table.write.CommandProgress.Report;
 import io.capstan.sql.table.transaction.TableLocks;
 import io.capstan.sql.table.write.CommandProgress;
 import java.util.List;
@@ -26,9 +25,15 @@ public record SessionReport(
     /// What nodes of earlier releases do not report.
     ///
     /// @param writtenTableOids of its latest transaction, which may have ended
-    public record Work(List<Integer> writtenTableOids, CommandProgress.@Nullable Report command, List<Long> exportedSnapshots) { public static final Work NONE = new Work(List.of(), null, List.of());
+    public record Work(
+            List<Integer> writtenTableOids,
+            CommandProgress.@Nullable Report command,
+            List<Long> exportedSnapshots) {
+        public static final Work NONE = new Work(List.of(), null, List.of());
 
-public Work withExports(List<Long> snapshots) { return new Work(writtenTableOids, command, snapshots); }
+        public Work withExports(List<Long> snapshots) {
+            return new Work(writtenTableOids, command, snapshots);
+        }
     }
 
     /// The session's node, and its client. An unknown address is empty, an unknown port 0.

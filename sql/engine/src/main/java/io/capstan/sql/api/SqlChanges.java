@@ -33,6 +33,6 @@ public interface SqlChanges {
     /// Checks no rights. Throws a `SqlException` or a `KvException`.
     Page read(Wanted wanted, WaitLimit limit);
 
-/// The earliest time of which the page can show a row, as a snapshot.
-long startOf(Wanted wanted);
+    /// The earliest time of which the page can show a row, as a snapshot.
+    long startOf(Wanted wanted);
 }

@@ -1,7 +1,7 @@
 package io.capstan.sql.api;
 
-import java.util.List;
 import io.capstan.sql.store.KvTransaction;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -10,7 +10,13 @@ import java.util.function.Consumer;
 public interface SqlSagas {
     /// `definition` is the text of a saga's file, whose steps use `database` unless they name
     /// another. `input` is a JSON object. Unless it `isScoped`, the id is one of the whole cluster.
-    record Start(String owner, String database, String id, String definition, String input, boolean isScoped) {}
+    record Start(
+            String owner,
+            String database,
+            String id,
+            String definition,
+            String input,
+            boolean isScoped) {}
 
     /// `steps` is a JSON array.
     record Saga(
@@ -30,7 +36,7 @@ public interface SqlSagas {
     Runnable start(Start saga, KvTransaction transaction, boolean plansSql);
 
     /// Each owner in the database can have one. A saga that SQL has not started comes last.
-List<Saga> find(String database, String id);
+    List<Saga> find(String database, String id);
 
     /// Newest first, and without the results of steps. Without an `owner`, those of all.
     void list(String database, Optional<String> owner, Consumer<Saga> each);

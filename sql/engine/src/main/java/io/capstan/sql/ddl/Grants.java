@@ -1,21 +1,21 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.access.EarlierGrants;
-import io.capstan.sql.access.BuiltInFunctions;
-import io.capstan.sql.binder.RoutineTypes;
-import io.capstan.sql.function.FunctionDefinition;
-import io.capstan.sql.function.DeclaredType;
 import io.capstan.core.format.Feature;
-import io.capstan.sql.function.Signature;
 import io.capstan.sql.access.AclChange;
+import io.capstan.sql.access.BuiltInFunctions;
+import io.capstan.sql.access.EarlierGrants;
 import io.capstan.sql.access.EditRules;
 import io.capstan.sql.access.GrantsByName;
 import io.capstan.sql.access.Securable;
 import io.capstan.sql.access.SessionAccess;
+import io.capstan.sql.binder.RoutineTypes;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.DeclaredType;
+import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.function.Signature;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.AclItem;
@@ -125,14 +125,15 @@ final class Grants {
                                         && names.routines(schema, name.name().name()).isEmpty()))
                         && (isRoutine
                                 ? !names.functions().overloads(name.name().name()).isEmpty()
-                                        && (name.name().schema() != null || names.routines(null, name.name().name()).isEmpty())
+                                        && (name.name().schema() != null
+                                                || names.routines(null, name.name().name())
+                                                        .isEmpty())
                                 : TypeNames.find(name.name().name()).isPresent()
                                         && (name.name().schema() != null
                                                 || names.typeBeforeBuiltIns(name.name().name())
                                                         .isEmpty())
                                         && name.kind() == SchemaObjectKind.TYPE);
-        if (isBuiltIn && isRoutine)
-            onBuiltInFunction(builtInFunction(name));
+        if (isBuiltIn && isRoutine) onBuiltInFunction(builtInFunction(name));
         else if (isBuiltIn
                 || (name.kind() == SchemaObjectKind.TYPE && names.find(name.name()).isPresent()))
             onBuiltIn("type " + name.name(), SqlPrivilege.USAGE, PrivilegeClass.TYPE);
@@ -140,24 +141,44 @@ final class Grants {
     }
 
     private List<Signature> builtInFunction(ObjectName name) {
-CatalogNamespace names = edit.context().names();
-List<DeclaredType> types = name.arguments() == null ? null : name.arguments().stream().map(type -> RoutineTypes.resolve(type, names)).toList();
-List<Signature> found = names.builtInFunctions().overloads(name.name().name()).stream().map(FunctionDefinition::signature).filter(each -> types == null || BuiltInFunctions.takes(each, types)).toList();
-// PostgreSQL has further overloads, on which scripts grant what everybody has.
-if (found.isEmpty() && !change.grants()) throw SqlErrors.of(SqlState.UNDEFINED_FUNCTION, "function %s does not exist with these arguments", name.name());
-if (found.size() > 1 && types == null && !change.grants()) throw SqlErrors.of(SqlState.AMBIGUOUS_FUNCTION, "function name \"%s\" is not unique", name.name());
-return found; }
+        CatalogNamespace names = edit.context().names();
+        List<DeclaredType> types =
+                name.arguments() == null
+                        ? null
+                        : name.arguments().stream()
+                                .map(type -> RoutineTypes.resolve(type, names))
+                                .toList();
+        List<Signature> found =
+                names.builtInFunctions().overloads(name.name().name()).stream()
+                        .map(FunctionDefinition::signature)
+                        .filter(each -> types == null || BuiltInFunctions.takes(each, types))
+                        .toList();
+        // PostgreSQL has further overloads, on which scripts grant what everybody has.
+        if (found.isEmpty() && !change.grants())
+            throw SqlErrors.of(
+                    SqlState.UNDEFINED_FUNCTION,
+                    "function %s does not exist with these arguments",
+                    name.name());
+        if (found.size() > 1 && types == null && !change.grants())
+            throw SqlErrors.of(
+                    SqlState.AMBIGUOUS_FUNCTION, "function name \"%s\" is not unique", name.name());
+        return found;
+    }
 
-private void onBuiltInFunction(List<Signature> overloads) {
-if (change.grants() && !edit.allows(Feature.BUILT_IN_PRIVILEGES)) return;
-edit.database().store().require(Feature.BUILT_IN_PRIVILEGES, "a privilege on a built-in function");
-TemporaryEdits.require(edit, false);
-for (Signature function : overloads) {
- if (BuiltInFunctions.entry(edit.catalog(), function).isEmpty()) edit.putUnchecked(BuiltInFunctions.newEntry(edit.newId(), function));
- onObject(BuiltInFunctions.entry(edit.catalog(), function).orElseThrow());
-} }
+    private void onBuiltInFunction(List<Signature> overloads) {
+        if (change.grants() && !edit.allows(Feature.BUILT_IN_PRIVILEGES)) return;
+        edit.database()
+                .store()
+                .require(Feature.BUILT_IN_PRIVILEGES, "a privilege on a built-in function");
+        TemporaryEdits.require(edit, false);
+        for (Signature function : overloads) {
+            if (BuiltInFunctions.entry(edit.catalog(), function).isEmpty())
+                edit.putUnchecked(BuiltInFunctions.newEntry(edit.newId(), function));
+            onObject(BuiltInFunctions.entry(edit.catalog(), function).orElseThrow());
+        }
+    }
 
-private void onDatabase(String name) {
+    private void onDatabase(String name) {
         var stored = new DatabaseAccess(name);
         if (!stored.isKnown(edit.database().store())) throw DatabaseRename.undefined(name);
         TemporaryEdits.require(edit, false);
@@ -210,15 +231,24 @@ private void onDatabase(String name) {
                         plural.equals("tables") ? PrivilegeClass.TABLE : PrivilegeClass.SEQUENCE);
             else onObject(entry);
         }
-        if (!plural.matches("tables|sequences|procedures")) onExtensionsIn(schema); if (plural.equals("tables")) byName(new GrantsByName.Target(schema, "", false), onlyByName);
+        if (!plural.matches("tables|sequences|procedures")) onExtensionsIn(schema);
+        if (plural.equals("tables")) byName(new GrantsByName.Target(schema, "", false), onlyByName);
     }
 
     /// Under the earlier rules, ALL FUNCTIONS leaves out those of extensions.
-private void onExtensionsIn(SchemaDefinition schema) {
-List<Signature> functions = edit.context().names().builtInFunctions().definitions().stream().filter(each -> !each.isOperator() && each.extension() != null && each.extension().schemaOid() == schema.oid()).map(FunctionDefinition::signature).toList();
-if (!functions.isEmpty() && !access.hasEarlierRules()) onBuiltInFunction(functions); }
+    private void onExtensionsIn(SchemaDefinition schema) {
+        List<Signature> functions =
+                edit.context().names().builtInFunctions().definitions().stream()
+                        .filter(each ->
+                                !each.isOperator()
+                                        && each.extension() != null
+                                        && each.extension().schemaOid() == schema.oid())
+                        .map(FunctionDefinition::signature)
+                        .toList();
+        if (!functions.isEmpty() && !access.hasEarlierRules()) onBuiltInFunction(functions);
+    }
 
-private static boolean isAmong(String plural, CatalogEntry entry) {
+    private static boolean isAmong(String plural, CatalogEntry entry) {
         if (!(entry instanceof SchemaObject object))
             return plural.equals(entry instanceof SequenceDefinition ? "sequences" : "tables");
         return object.kind().naming() == SchemaObjectKind.Naming.WITH_ARGUMENTS
@@ -229,12 +259,21 @@ private static boolean isAmong(String plural, CatalogEntry entry) {
                                         : "functions"));
     }
 
-    /// The first GRANT or REVOKE on an object ends what the earlier rules imply for it. That must not lock out roles which it does not name.
-private void keepImpliedGrants(CatalogEntry entry) {
-if ((entry instanceof SchemaDefinition || entry instanceof SequenceDefinition) && access.roles().policy().isPresent() && access.hasEarlierRules() && (change.grants() || change.grantees().stream().noneMatch(name -> name.kind() == RoleName.Kind.PUBLIC)) && access.rights().owns(entry))
- EarlierGrants.writtenOut(access, entry::equals).forEach(edit::putAccess); }
+    /// The first GRANT or REVOKE on an object ends what the earlier rules imply for it. That must
+    /// not lock out roles which it does not name.
+    private void keepImpliedGrants(CatalogEntry entry) {
+        if ((entry instanceof SchemaDefinition || entry instanceof SequenceDefinition)
+                && access.roles().policy().isPresent()
+                && access.hasEarlierRules()
+                && (change.grants()
+                        || change.grantees().stream()
+                                .noneMatch(name -> name.kind() == RoleName.Kind.PUBLIC))
+                && access.rights().owns(entry))
+            EarlierGrants.writtenOut(access, entry::equals).forEach(edit::putAccess);
+    }
 
-private void onObject(CatalogEntry entry) { keepImpliedGrants(entry);
+    private void onObject(CatalogEntry entry) {
+        keepImpliedGrants(entry);
         Securable object = Securable.of(edit.catalog(), entry).orElseThrow();
         int wanted = onWhole(Objects.requireNonNull(object.kind()));
         if (wanted != 0) edit.putAccess(object.stored().withItems(lists.applyTo(object, wanted)));
@@ -249,7 +288,8 @@ private void onObject(CatalogEntry entry) { keepImpliedGrants(entry);
     }
 
     /// ON TABLE also takes sequences.
-    private void onRelation(RelationDefinition relation, PrivilegeClass written) { keepImpliedGrants(relation);
+    private void onRelation(RelationDefinition relation, PrivilegeClass written) {
+        keepImpliedGrants(relation);
         Securable object = Securable.of(edit.catalog(), relation).orElseThrow();
         int named =
                 written == PrivilegeClass.SEQUENCE

@@ -294,7 +294,9 @@ final class SchemaEdit {
         if (found.isEmpty())
             failUnless(
                     ifExists,
-                    inMissingSchema(name).orElse(CatalogNamespace.undefinedRelation(name))); found.ifPresent(relation -> access().requireReachable(List.of(relation.oid()))); return found;
+                    inMissingSchema(name).orElse(CatalogNamespace.undefinedRelation(name)));
+        found.ifPresent(relation -> access().requireReachable(List.of(relation.oid())));
+        return found;
     }
 
     Optional<SqlException> inMissingSchema(QualifiedName name) {

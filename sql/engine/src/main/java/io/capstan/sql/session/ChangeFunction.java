@@ -1,8 +1,7 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.table.transaction.SqlTransaction;
-import io.capstan.sql.access.PastAccess;
 import io.capstan.sql.access.FeedRights;
+import io.capstan.sql.access.PastAccess;
 import io.capstan.sql.access.Rights;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.api.SqlChanges;
@@ -13,6 +12,7 @@ import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.type.RecordValue;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -79,11 +79,20 @@ final class ChangeFunction {
                 SessionFunctions.values(call).changes().read(wanted, context.deadline());
         // The page may have changes from after the snapshot, and so from after a revocation.
         if (access.isSuperuser()) return page;
-Rights newest = access.rights().in(context.database().newestCatalogOf(database));
-requireAllRows(access, newest, table);
-SqlTransaction start = SqlTransaction.withSnapshot(context.database(), context.state().tableLocks(), SessionFunctions.values(call).changes().startOf(wanted));
-try { new PastAccess(access, start, false).requireFeed(newest, table); } finally { start.rollback(); }
-return page; }
+        Rights newest = access.rights().in(context.database().newestCatalogOf(database));
+        requireAllRows(access, newest, table);
+        SqlTransaction start =
+                SqlTransaction.withSnapshot(
+                        context.database(),
+                        context.state().tableLocks(),
+                        SessionFunctions.values(call).changes().startOf(wanted));
+        try {
+            new PastAccess(access, start, false).requireFeed(newest, table);
+        } finally {
+            start.rollback();
+        }
+        return page;
+    }
 
     /// Today's privileges say nothing about a column that only the past has.
     private static IntPredicate hiddenColumns(SessionContext context, TableDefinition table) {

@@ -1,9 +1,9 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.access.UndoRecord;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.SessionRoles;
+import io.capstan.sql.access.UndoRecord;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.activity.SoleSession;
@@ -116,11 +116,16 @@ public final class Engine {
         return new EngineSession(context, client, defaults);
     }
 
-    /// Keeps or takes back the changes of roles of a transaction whose session has not. Can be repeated after a [KvException] or [SqlException].
-public void settleRoles(KvDatabase store, AccessPolicy policy, UndoRecord record, WaitLimit limit) {
-record.settle(policy, new Database(store, record.database(), catalogs, limit, environment::unixMicros)); }
+    /// Keeps or takes back the changes of roles of a transaction whose session has not. Can be
+    /// repeated after a [KvException] or [SqlException].
+    public void settleRoles(
+            KvDatabase store, AccessPolicy policy, UndoRecord record, WaitLimit limit) {
+        record.settle(
+                policy,
+                new Database(store, record.database(), catalogs, limit, environment::unixMicros));
+    }
 
-/// Removes the stored settings and the privileges of roles that were dropped without SQL. Can
+    /// Removes the stored settings and the privileges of roles that were dropped without SQL. Can
     /// be repeated after a [KvException] or [SqlException].
     public void forgetRoles(KvDatabase store, List<String> roles, WaitLimit limit) {
         var any =

@@ -1,8 +1,8 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.access.PastAccess;
 import io.capstan.core.Bytes;
 import io.capstan.sql.access.LargeObjectRights;
+import io.capstan.sql.access.PastAccess;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -223,7 +223,13 @@ record LargeObjectFunctions(Arguments call, SessionContext context, LargeObjects
         // A read of the past needs today's privileges too.
         boolean isPast = context.transaction().readsThePast() && !context.access().isSuperuser();
         rights().require(object, privilege);
-        if (isPast) rights().requireKept(object, privilege, new PastAccess(context.access(), context.transaction(), false).rights()); if (isPast)
+        if (isPast)
+            rights().requireKept(
+                            object,
+                            privilege,
+                            new PastAccess(context.access(), context.transaction(), false)
+                                    .rights());
+        if (isPast)
             objects.newest(object.oid())
                     .ifPresentOrElse(
                             today -> rights().require(today, privilege),

@@ -75,9 +75,12 @@ final class PastReads {
         settings.set(Setting.TRANSACTION_ISOLATION.sqlName(), "repeatable read", true);
         settings.set(Setting.TRANSACTION_READ_ONLY.sqlName(), "on", true);
         state.startWith(open(unixMillis(time, context), context));
-        state.pastReads().noteChosenTime(context.transaction()); }
+        state.pastReads().noteChosenTime(context.transaction());
+    }
 
-void noteChosenTime(SqlTransaction transaction) { begun = transaction; }
+    void noteChosenTime(SqlTransaction transaction) {
+        begun = transaction;
+    }
 
     private static SqlTransaction open(long unixMillis, SessionContext context) {
         try {

@@ -1,7 +1,7 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.access.RoleCommit;
 import io.capstan.core.access.RoleChange;
+import io.capstan.sql.access.RoleCommit;
 import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -15,7 +15,9 @@ record PendingRoles(SessionRoles roles, SessionContext context) {
     RoleCommit beforeCommit() {
         if (!roles.hasPending()) return RoleCommit.NOTHING;
         context.forbidRepetition();
-        return roles.commit(context.state().start(StatementRunner.Mode.ONE_OF_SEVERAL), context.state().advisoryLocks().token());
+        return roles.commit(
+                context.state().start(StatementRunner.Mode.ONE_OF_SEVERAL),
+                context.state().advisoryLocks().token());
     }
 
     /// Takes the changes back, unless the commit may have taken effect.
@@ -40,11 +42,14 @@ record PendingRoles(SessionRoles roles, SessionContext context) {
         }
     }
 
-    void afterCommit(RoleCommit changes) { if (changes.changes().isEmpty()) return;
-try { changes.keep().run(); } catch (KvException | SqlException _) {
-// The transaction has committed, and the nodes settle what is left.
-}
-List<String> dropped = changes.dropped();
+    void afterCommit(RoleCommit changes) {
+        if (changes.changes().isEmpty()) return;
+        try {
+            changes.keep().run();
+        } catch (KvException | SqlException _) {
+            // The transaction has committed, and the nodes settle what is left.
+        }
+        List<String> dropped = changes.dropped();
         if (!dropped.isEmpty()) new StoredSettingCommands(context).forgetRoles(dropped);
     }
 }

@@ -32,7 +32,8 @@ record RoleCommands(SessionContext context) {
     void run(RoleStatement statement) {
         context.requireReadWrite(statement.command());
         context.transaction().verifyCatalog();
-        var _ = access().roles().newest(); if (access().identity().inherited().isEmpty()) throw access().denial("permission denied");
+        var _ = access().roles().newest();
+        if (access().identity().inherited().isEmpty()) throw access().denial("permission denied");
         if (Revocations.include(statement)) context.state().noteRevocation();
         switch (statement) {
             case RoleStatement.Define define -> definitions().define(define);

@@ -57,7 +57,8 @@ final class SagaStarts {
                         context.database().name(),
                         id,
                         call.text(1),
-                        call.has(2) ? call.formatted(2) : "{}", context.database().store().allows(Feature.SAGA_SCOPES));
+                        call.has(2) ? call.formatted(2) : "{}",
+                        context.database().store().allows(Feature.SAGA_SCOPES));
         List<String> wanted = List.of(saga.owner(), saga.definition());
         afterCommit.put(
                 id,

@@ -1,12 +1,10 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.function.FunctionDefinition;
-import io.capstan.sql.relation.Relation;
-import io.capstan.sql.access.PastAccess;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.AccessSession;
+import io.capstan.sql.access.PastAccess;
 import io.capstan.sql.access.RowSecurityRules;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.access.SessionRoles;
@@ -17,10 +15,12 @@ import io.capstan.sql.binder.VariableValues;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.PlanningContext;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowPolicies;
 import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -161,7 +161,10 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         access.requireExecute(routineOid);
     }
 
-@Override public void requireExecute(FunctionDefinition function) { access.requireExecute(function); }
+    @Override
+    public void requireExecute(FunctionDefinition function) {
+        access.requireExecute(function);
+    }
 
     @Override
     public void requireUsageFor(int routineOid) {
@@ -216,8 +219,6 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         return settings.get(Setting.GRANT_BY_NAME).equals("on");
     }
 
-    
-
     @Override
     public boolean hasQuery(int viewOid, String sql) {
         return state.started() == null
@@ -242,11 +243,19 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         return today.laterCatalog();
     }
 
-    @Override public @Nullable PastAccess pastOf(Relation relation) { return today.pastOf(relation); }
+    @Override
+    public @Nullable PastAccess pastOf(Relation relation) {
+        return today.pastOf(relation);
+    }
 
-@Override public SqlCatalog newestKnownCatalog() { return state.started() == null ? database.cachedCatalog() : Objects.requireNonNullElseGet(laterCatalog(), this::catalogOfRights); }
+    @Override
+    public SqlCatalog newestKnownCatalog() {
+        return state.started() == null
+                ? database.cachedCatalog()
+                : Objects.requireNonNullElseGet(laterCatalog(), this::catalogOfRights);
+    }
 
-TodaysRights today() {
+    TodaysRights today() {
         return today;
     }
 

@@ -37,7 +37,8 @@ final class SessionNames {
 
     CatalogNamespace of(SqlCatalog catalog, List<String> searchPath) {
         if (names == null || !names.isFor(catalog, searchPath)) {
-            writableTables.clear(); context.access().noteCatalog(catalog);
+            writableTables.clear();
+            context.access().noteCatalog(catalog);
             context.shown().forgetCatalog();
             names = namesFor(catalog, searchPath);
         }

@@ -155,7 +155,8 @@ final class SessionValues
     @Override
     public void beforeCall(FunctionDefinition function) {
         context.deadline().loop().beforeCall(function);
-        context.routines().beforeCall(function); context.requireExecute(function);
+        context.routines().beforeCall(function);
+        context.requireExecute(function);
     }
 
     @Override

@@ -1,14 +1,14 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.schema.EarlierRules;
-import io.capstan.sql.access.PastRights;
-import io.capstan.sql.error.Notice;
-import io.capstan.sql.access.Rights;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.access.PastRights;
+import io.capstan.sql.access.Rights;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.schema.EarlierRules;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.SqlTransaction;
@@ -34,7 +34,9 @@ final class SharedSnapshots {
     }
 
     private static String export(SessionContext context) {
-        long snapshot = context.transaction().exportSnapshot(); if (!context.today().hasChosenTime()) context.activity().noteExport(snapshot); String digits = HexFormat.of().withUpperCase().toHexDigits(snapshot);
+        long snapshot = context.transaction().exportSnapshot();
+        if (!context.today().hasChosenTime()) context.activity().noteExport(snapshot);
+        String digits = HexFormat.of().withUpperCase().toHexDigits(snapshot);
         context.transaction().store().freshness().forbidMoveByLocks();
         return digits.substring(0, 8) + "-" + digits.substring(8) + "-1";
     }
@@ -54,7 +56,8 @@ final class SharedSnapshots {
         Matcher parts = IDENTIFIER.matcher(identifier);
         if (!parts.matches()) throw invalid(identifier);
         context.settings().set(Setting.TRANSACTION_READ_ONLY.sqlName(), "on", true);
-        long exported = Long.parseLong(parts.group(1) + parts.group(2), 16); try {
+        long exported = Long.parseLong(parts.group(1) + parts.group(2), 16);
+        try {
             state.startWith(
                     SqlTransaction.withSnapshot(context.database(), state.tableLocks(), exported));
         } catch (KvException failure) {
@@ -65,17 +68,30 @@ final class SharedSnapshots {
                     .withDetail("The database no longer keeps the versions of its time.");
         }
         if (!context.access().isSuperuser() && !isOpen(exported, context)) {
-state.pastReads().noteChosenTime(context.transaction());
-if (!mayOutliveExporter(context.access().rights())) throw invalid(identifier).withDetail("No open transaction has exported it.");
-}
-return "SET";
+            state.pastReads().noteChosenTime(context.transaction());
+            if (!mayOutliveExporter(context.access().rights()))
+                throw invalid(identifier).withDetail("No open transaction has exported it.");
+        }
+        return "SET";
     }
 
-private static boolean isOpen(long snapshot, SessionContext context) {
-return context.directory().sessions(false, context.deadline(), silent -> context.settings().notice(Notice.warning(SqlState.WARNING, silent))).stream().anyMatch(session -> session.database().equals(context.database().name()) && session.work().exportedSnapshots().contains(snapshot)); }
+    private static boolean isOpen(long snapshot, SessionContext context) {
+        return context
+                .directory()
+                .sessions(
+                        false,
+                        context.deadline(),
+                        silent ->
+                                context.settings().notice(Notice.warning(SqlState.WARNING, silent)))
+                .stream()
+                .anyMatch(session ->
+                        session.database().equals(context.database().name())
+                                && session.work().exportedSnapshots().contains(snapshot));
+    }
 
-private static boolean mayOutliveExporter(Rights rights) {
-return PastRights.readsAllHistory(rights.who()) || EarlierRules.areOn(rights.catalog()); }
+    private static boolean mayOutliveExporter(Rights rights) {
+        return PastRights.readsAllHistory(rights.who()) || EarlierRules.areOn(rights.catalog());
+    }
 
     private static SqlException invalid(String identifier) {
         return SqlErrors.of(

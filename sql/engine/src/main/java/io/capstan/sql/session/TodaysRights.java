@@ -1,13 +1,13 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.table.StoredTable;
-import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.access.PastAccess;
 import io.capstan.sql.relation.Relation;
-import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,8 @@ final class TodaysRights {
     private SqlCatalog readNewest() {
         context.deadline().requireThread();
         SqlCatalog newest = context.database().newestCatalogOf(context.database().name());
-        readAtMicros = context.deadline().startMicros(); context.access().noteCatalog(newest);
+        readAtMicros = context.deadline().startMicros();
+        context.access().noteCatalog(newest);
         return newest;
     }
 
@@ -70,13 +71,14 @@ final class TodaysRights {
     }
 
     @Nullable PastAccess pastOf(Relation relation) {
-SqlTransaction own = context.state().started();
-SqlTransaction past = relation instanceof StoredTable table ? table.pastIn(own) : null;
-if (past == null) return null;
-context.deadline().requireThread();
-return new PastAccess(context.access(), past, past.equals(own) && !hasChosenTime()); }
+        SqlTransaction own = context.state().started();
+        SqlTransaction past = relation instanceof StoredTable table ? table.pastIn(own) : null;
+        if (past == null) return null;
+        context.deadline().requireThread();
+        return new PastAccess(context.access(), past, past.equals(own) && !hasChosenTime());
+    }
 
-boolean hasChosenTime() {
+    boolean hasChosenTime() {
         return context.state().pastReads().hasBegun(context.transaction());
     }
 

@@ -1,9 +1,8 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.access.RoleCommit;
 import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
-import io.capstan.sql.access.SessionRoles;
+import io.capstan.sql.access.RoleCommit;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -374,6 +373,7 @@ final class TransactionState {
         advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
         settings.endTransaction(committed);
         statistics.endTransaction(committed);
-        sagas.endTransaction(committed); roles.context().activity().forgetExports();
+        sagas.endTransaction(committed);
+        roles.context().activity().forgetExports();
     }
 }

@@ -74,11 +74,16 @@ record AccessColumns(CatalogObjects objects, List<Column> columns, List<@Nullabl
         }
     }
 
-    private void fillFunctions() { fill("proowner", "proacl");
-if (!BuiltInFunctions.haveEntries(catalog())) return;
-for (@Nullable Object[] row : rows) FunctionInfo.entry(objects, number(row, at("oid"))).ifPresent(entry -> row[at("proacl")] = acl(AccessList.of(catalog(), entry.oid(), 0))); }
+    private void fillFunctions() {
+        fill("proowner", "proacl");
+        if (!BuiltInFunctions.haveEntries(catalog())) return;
+        for (@Nullable Object[] row : rows)
+            FunctionInfo.entry(objects, number(row, at("oid")))
+                    .ifPresent(entry ->
+                            row[at("proacl")] = acl(AccessList.of(catalog(), entry.oid(), 0)));
+    }
 
-private void fillClasses() {
+    private void fillClasses() {
         fill("relowner", "relacl");
         int enabled = at("relrowsecurity");
         int forced = at("relforcerowsecurity");

@@ -1,7 +1,6 @@
 package io.capstan.sql.system;
 
 import io.capstan.sql.access.BuiltInFunctions;
-import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
@@ -12,6 +11,7 @@ import io.capstan.sql.function.Signature;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
@@ -119,9 +119,12 @@ record FunctionInfo(
     }
 
     /// What stands for the function in the catalog, if it has privileges.
-static Optional<CatalogEntry> entry(CatalogObjects objects, long oid) { return find(objects, oid).flatMap(found -> BuiltInFunctions.entry(objects.catalog(), found.signature())); }
+    static Optional<CatalogEntry> entry(CatalogObjects objects, long oid) {
+        return find(objects, oid)
+                .flatMap(found -> BuiltInFunctions.entry(objects.catalog(), found.signature()));
+    }
 
-static int codecOid(SqlType type, String direction) {
+    static int codecOid(SqlType type, String direction) {
         return FIRST_OID + CODECS.indexOf(TypeProperties.codecName(type, direction));
     }
 

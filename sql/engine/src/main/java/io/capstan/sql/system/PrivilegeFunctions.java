@@ -186,7 +186,10 @@ record PrivilegeFunctions(CatalogObjects objects, Arguments a, Rights rights, in
         Wanted wanted = wanted(kind.all());
         if (ObjectNames.findName(objects, reference, oid).isEmpty()) return null;
         return objects.catalog()
-                .entry((int) oid).or(() -> FunctionInfo.entry(objects, oid).filter(_ -> kind == PrivilegeClass.FUNCTION))
+                .entry((int) oid)
+                .or(() ->
+                        FunctionInfo.entry(objects, oid)
+                                .filter(_ -> kind == PrivilegeClass.FUNCTION))
                 .map(entry -> holds(entry, wanted))
                 .orElse(holdsOnBuiltIn(SqlPrivilege.bits("UX"), wanted));
     }

@@ -1,6 +1,5 @@
 package io.capstan.sql.system;
 
-import java.util.Comparator;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.api.SqlSagas.Saga;
 import io.capstan.sql.error.SqlErrors;
@@ -11,6 +10,7 @@ import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.time.DateTimes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -52,8 +52,13 @@ final class SagaView {
 
     private static Optional<RecordValue> one(Arguments call) {
         SystemSession session = CatalogObjects.of(call.context()).session();
-        return session.sagas()
-                .stream().flatMap(sagas -> sagas.find(session.access().rights().database(), call.text(0)).stream()).filter(saga -> onlyOwner(session).map(saga.owner()::equals).orElse(true)).min(Comparator.comparing(saga -> !saga.owner().equals(session.access().identity().role())))
+        return session.sagas().stream()
+                .flatMap(sagas ->
+                        sagas.find(session.access().rights().database(), call.text(0)).stream())
+                .filter(saga -> onlyOwner(session).map(saga.owner()::equals).orElse(true))
+                .min(
+                        Comparator.comparing(
+                                saga -> !saga.owner().equals(session.access().identity().role())))
                 .map(saga ->
                         call.record(
                                 saga.id(),
@@ -72,7 +77,8 @@ final class SagaView {
         if (source == null) return Stream.empty();
         List<Saga> sagas = new ArrayList<>();
         long[] bytes = {0};
-        source.list(session.access().rights().database(), 
+        source.list(
+                session.access().rights().database(),
                 onlyOwner(session),
                 saga -> {
                     session.checkInterrupt();

@@ -1,9 +1,9 @@
 package io.capstan.sql.table;
 
-import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -30,7 +30,9 @@ public record ObjectDescriptions(SqlCatalog catalog, List<String> searchPath) {
             case RelationDefinition relation ->
                     relation.kindName() + " " + name(relation.schemaOid(), relation.name());
             case SchemaObject object -> ofObject(object);
-            case ObjectComment function when ObjectProperty.BUILT_IN_FUNCTION.isIn(function) -> "function " + function.text().lines().findFirst().orElseThrow(); case ObjectComment comment -> "comment on " + of(comment.objectOid(), comment.column());
+            case ObjectComment function when ObjectProperty.BUILT_IN_FUNCTION.isIn(function) ->
+                    "function " + function.text().lines().findFirst().orElseThrow();
+            case ObjectComment comment -> "comment on " + of(comment.objectOid(), comment.column());
         };
     }
 

@@ -152,11 +152,14 @@ public final class StoredTable
     }
 
     /// The transaction through which it shows earlier rows, if any. `own` is that of the session.
-public @Nullable SqlTransaction pastIn(@Nullable SqlTransaction own) {
-if (past != null) return names != null && names.isOfPresent() ? null : past;
-return own != null && own.readsThePast() && !definition.storage().isTemporary() ? own : null; }
+    public @Nullable SqlTransaction pastIn(@Nullable SqlTransaction own) {
+        if (past != null) return names != null && names.isOfPresent() ? null : past;
+        return own != null && own.readsThePast() && !definition.storage().isTemporary()
+                ? own
+                : null;
+    }
 
-public boolean isOfThePast() {
+    public boolean isOfThePast() {
         return past != null;
     }
 

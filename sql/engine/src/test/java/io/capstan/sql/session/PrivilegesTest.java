@@ -107,7 +107,8 @@ class PrivilegesTest {
         owner.execute(
                 "select pg_sleep(0.003); create or replace view app.shown as select ''::text body");
         hideOthers("author in (select current_user::text from pg_namespace)");
-        owner.execute("alter database capstan set capstan.earlier_rules = on"); assertThat(ann.rows("select body from app.notes" + then)).containsExactly("1");
+        owner.execute("alter database capstan set capstan.earlier_rules = on");
+        assertThat(ann.rows("select body from app.notes" + then)).containsExactly("1");
         assertThat(ann.outcome("select * from app.shown" + then)).isEqualTo("42501");
         assertThat(ann.rows("begin" + then + "; select body from app.notes")).containsExactly("1");
         assertThat(ann.outcome("table app.shown")).isEqualTo("42501");

@@ -148,7 +148,8 @@ class WhoseRightsTest {
                 alter table cards enable row level security
                 """);
         root.execute("create policy p on cards using (" + condition + ")");
-        ann.execute("reset role; grant pg_read_all_history to ann; set role ann"); String begin = beginBefore("update cards set pin = 'new'");
+        ann.execute("reset role; grant pg_read_all_history to ann; set role ann");
+        String begin = beginBefore("update cards set pin = 'new'");
         assertThat(ann.rows(begin + "select pin from cards")).containsExactly("secret");
         ann.execute("rollback");
         beginBefore(
@@ -217,30 +218,64 @@ class WhoseRightsTest {
         assertThat(root.log()).isNotEmpty().noneMatch(text -> text.contains("sesame"));
     }
 
-@ParameterizedTest @ValueSource(strings = {"select md5('a')", "select 1 from cards where md5(pin) = ''", "select sum(id) from cards", "do $$ declare t text := md5('a'); begin end $$", "insert into hashes default values", "table hashed", "select hash('a')", "execute p"})
-void aBuiltInFunctionNeedsExecute(String call) {
-root.execute("create table hashes (h text default md5(random()::text)); create view hashed as select md5('a'); grant all on hashes, hashed to ann; create function hash(text) returns text return md5($1); prepare p as select md5('a')");
-root.execute("set role ann;" + call);
-root.execute("reset role; revoke execute on function md5(text), pg_catalog.sum(int) from public; set role ann");
-assertThat(root.outcome(call)).isEqualTo("42501");
-assertThat(root.rows("select has_function_privilege('md5(text)', 'execute'), length(md5(''::bytea))")).containsExactly("f|32");
-assertThat(root.outcome("grant execute on function md5(text) to ann")).isEqualTo("42501");
-root.execute("reset role; grant execute on function md5(text), sum(int) to ann; set role ann");
-root.execute(call); }
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select md5('a')",
+                "select 1 from cards where md5(pin) = ''",
+                "select sum(id) from cards",
+                "do $$ declare t text := md5('a'); begin end $$",
+                "insert into hashes default values",
+                "table hashed",
+                "select hash('a')",
+                "execute p"
+            })
+    void aBuiltInFunctionNeedsExecute(String call) {
+        root.execute(
+                "create table hashes (h text default md5(random()::text)); create view hashed as select md5('a'); grant all on hashes, hashed to ann; create function hash(text) returns text return md5($1); prepare p as select md5('a')");
+        root.execute("set role ann;" + call);
+        root.execute(
+                "reset role; revoke execute on function md5(text), pg_catalog.sum(int) from public; set role ann");
+        assertThat(root.outcome(call)).isEqualTo("42501");
+        assertThat(
+                        root.rows(
+                                "select has_function_privilege('md5(text)', 'execute'), length(md5(''::bytea))"))
+                .containsExactly("f|32");
+        assertThat(root.outcome("grant execute on function md5(text) to ann")).isEqualTo("42501");
+        root.execute(
+                "reset role; grant execute on function md5(text), sum(int) to ann; set role ann");
+        root.execute(call);
+    }
 
-@Test void thePrivilegesOnABuiltInFunctionAreShownAndEndWithTheirRole() {
-root.execute("create role bob; revoke all on function set_config from public; grant execute on function set_config to bob; table pg_shdepend; table pg_depend");
-assertThat(root.rows("select proacl from pg_proc where proname = 'set_config'")).containsExactly("{capstan=X/capstan,bob=X/capstan}");
-assertThat(root.error("drop role bob").detail()).isEqualTo("privileges for function set_config");
-root.execute("drop owned by bob; drop role bob"); }
+    @Test
+    void thePrivilegesOnABuiltInFunctionAreShownAndEndWithTheirRole() {
+        root.execute(
+                "create role bob; revoke all on function set_config from public; grant execute on function set_config to bob; table pg_shdepend; table pg_depend");
+        assertThat(root.rows("select proacl from pg_proc where proname = 'set_config'"))
+                .containsExactly("{capstan=X/capstan,bob=X/capstan}");
+        assertThat(root.error("drop role bob").detail())
+                .isEqualTo("privileges for function set_config");
+        root.execute("drop owned by bob; drop role bob");
+    }
 
-@Test void allFunctionsIncludeThoseOfAnExtension() {
-root.execute("create extension hstore; revoke execute on all functions in schema public from public; set role ann");
-assertThat(root.outcome("select akeys('a=>1'::hstore)")).isEqualTo("42501"); }
+    @Test
+    void allFunctionsIncludeThoseOfAnExtension() {
+        root.execute(
+                "create extension hstore; revoke execute on all functions in schema public from public; set role ann");
+        assertThat(root.outcome("select akeys('a=>1'::hstore)")).isEqualTo("42501");
+    }
 
-@ParameterizedTest @ValueSource(strings = {"s on a, b from closed.t", "s on (closed.f(a)) from own", "closed.s on a, b from own"})
-void statisticsNeedTheRightsToTheirSchemas(String rest) {
-root.execute("create schema closed; create table closed.t (a int, b int); alter table closed.t owner to ann; create function closed.f(int) returns int immutable return 1");
-ann.execute("create table own (a int, b int)");
-assertThat(ann.outcome("create statistics " + rest)).isEqualTo("42501"); }
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "s on a, b from closed.t",
+                "s on (closed.f(a)) from own",
+                "closed.s on a, b from own"
+            })
+    void statisticsNeedTheRightsToTheirSchemas(String rest) {
+        root.execute(
+                "create schema closed; create table closed.t (a int, b int); alter table closed.t owner to ann; create function closed.f(int) returns int immutable return 1");
+        ann.execute("create table own (a int, b int)");
+        assertThat(ann.outcome("create statistics " + rest)).isEqualTo("42501");
+    }
 }

@@ -1,6 +1,5 @@
 package io.capstan.sql.store;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
@@ -37,6 +36,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.Spliterators;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,8 @@ public final class MemoryKvDatabase implements KvDatabase {
     private volatile boolean replicasAnswer = true;
     private final Deque<Runnable> beforePinnedChanges = new ArrayDeque<>();
     long time;
-    final NavigableMap<Long, Long> timeByUnixMillis = new TreeMap<>(); final Map<Long, Long> exported = new ConcurrentHashMap<>();
+    final NavigableMap<Long, Long> timeByUnixMillis = new TreeMap<>();
+    final Map<Long, Long> exported = new ConcurrentHashMap<>();
     final MemoryNotifications notifications = new MemoryNotifications();
     long roundTrips;
     public long uncheckedReads;

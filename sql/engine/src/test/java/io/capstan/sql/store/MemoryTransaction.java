@@ -1,10 +1,10 @@
 package io.capstan.sql.store;
 
-import io.capstan.core.time.HybridTime;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.TransactionResult.PartRead;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.LockMode;
@@ -42,7 +42,8 @@ final class MemoryTransaction implements KvTransaction {
     private final Map<Address, Integer> lockRequests = new LinkedHashMap<>();
     private final Map<KvLocks.SharedKeys, MemoryTransaction> sharers = new LinkedHashMap<>();
     private long writtenBytes;
-    private long chosenTime; private long snapshot;
+    private long chosenTime;
+    private long snapshot;
 
     MemoryTransaction(
             MemoryKvDatabase database, Isolation isolation, boolean readOnly, WaitLimit limit) {
@@ -57,16 +58,26 @@ final class MemoryTransaction implements KvTransaction {
     public void readBefore(long unixMillis) {
         synchronized (database) {
             var last = database.timeByUnixMillis.lowerEntry(unixMillis);
-            snapshot = last == null ? 0 : last.getValue(); chosenTime = HybridTime.ofMillis(unixMillis).previous().value();
+            snapshot = last == null ? 0 : last.getValue();
+            chosenTime = HybridTime.ofMillis(unixMillis).previous().value();
         }
     }
 
     @Override
-    public long exportSnapshot() { long time = chosenTime != 0 ? chosenTime : HybridTime.ofMillis(System.currentTimeMillis()).value() + (snapshot & 0xffff); database.exported.put(time, snapshot); return time; }
+    public long exportSnapshot() {
+        long time =
+                chosenTime != 0
+                        ? chosenTime
+                        : HybridTime.ofMillis(System.currentTimeMillis()).value()
+                                + (snapshot & 0xffff);
+        database.exported.put(time, snapshot);
+        return time;
+    }
 
     @Override
     public void useSnapshot(long exported) {
-        chosenTime = exported; snapshot = database.exported.getOrDefault(exported, 0L);
+        chosenTime = exported;
+        snapshot = database.exported.getOrDefault(exported, 0L);
     }
 
     @Override

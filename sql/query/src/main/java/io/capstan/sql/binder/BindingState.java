@@ -1,6 +1,5 @@
 package io.capstan.sql.binder;
 
-import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.ArrayComparison;
@@ -11,6 +10,7 @@ import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.Labels;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
@@ -76,9 +76,9 @@ final class BindingState {
     private final BitSet namedSlots = new BitSet();
 
     /// Shards, aggregates and constants of a plan make calls that the session does not see.
-final List<FunctionDefinition> builtIns = new ArrayList<>();
+    final List<FunctionDefinition> builtIns = new ArrayList<>();
 
-private final List<FieldRead> fieldReads = new ArrayList<>();
+    private final List<FieldRead> fieldReads = new ArrayList<>();
     private final List<RowTypeField> rowTypeFields = new ArrayList<>();
     private @Nullable ExplicitViewText viewText;
     private boolean rowsFollowRelations = true;
@@ -477,7 +477,8 @@ private final List<FieldRead> fieldReads = new ArrayList<>();
                 slots.count(),
                 (long) (nodes + slots.count()) * BYTES_PER_NODE + typeUses.literalBytes(),
                 needs.all(),
-                needs.namedOids(), builtIns,
+                needs.namedOids(),
+                builtIns,
                 inlined.permissions(),
                 policies.keys(),
                 called,

@@ -1,7 +1,7 @@
 package io.capstan.sql.binder;
 
-import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.plan.Estimates;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.PlanningContext;
@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// executions that it starts.
 public final class BoundStatement {
     private final List<Need> needs;
-    private final List<Integer> namedOids; private final List<FunctionDefinition> builtIns;
+    private final List<Integer> namedOids;
+    private final List<FunctionDefinition> builtIns;
     private final List<InlinedFunctions.Permission> permissions;
     private final List<PolicyBinder.Key> policyKeys;
     private final List<SqlType> parameterTypes;
@@ -41,7 +42,8 @@ public final class BoundStatement {
             int slotCount,
             long planBytes,
             List<Need> needs,
-            List<Integer> namedOids, List<FunctionDefinition> builtIns,
+            List<Integer> namedOids,
+            List<FunctionDefinition> builtIns,
             List<InlinedFunctions.Permission> permissions,
             List<PolicyBinder.Key> policyKeys,
             CalledFunctions called,
@@ -51,7 +53,8 @@ public final class BoundStatement {
         this.called = called;
         this.estimates = estimates;
         this.needs = needs;
-        this.namedOids = namedOids; this.builtIns = builtIns;
+        this.namedOids = namedOids;
+        this.builtIns = builtIns;
         this.permissions = permissions;
         this.planBytes = planBytes;
         this.policyKeys = policyKeys;
@@ -129,7 +132,9 @@ public final class BoundStatement {
         for (int oid : namedOids) ((PlanningContext) context).requireUsageFor(oid);
         for (InlinedFunctions.Permission each : permissions)
             if (each.wasHeld()) ((PlanningContext) context).requireExecute(each.routineOid());
-        for (Need each : needs) context.require(each); if (!builtIns.isEmpty() && context instanceof PlanningContext session) builtIns.forEach(session::requireExecute);
+        for (Need each : needs) context.require(each);
+        if (!builtIns.isEmpty() && context instanceof PlanningContext session)
+            builtIns.forEach(session::requireExecute);
     }
 
     /// An estimate of the memory that its plan takes.

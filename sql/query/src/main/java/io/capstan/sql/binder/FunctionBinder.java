@@ -163,7 +163,10 @@ record FunctionBinder(ExpressionBinder binder) {
                                 ? routine.function()
                                 : builtIn(name, Operand.types(operands), routines.passesArray()));
         checkSyntax(call, function.kind());
-        if (routine == null) { binder.state().typeUses.noteCall(function); binder.state().builtIns.add(function.definition()); }
+        if (routine == null) {
+            binder.state().typeUses.noteCall(function);
+            binder.state().builtIns.add(function.definition());
+        }
         binder.state()
                 .viewText(binder.scope())
                 .ifPresent(text ->

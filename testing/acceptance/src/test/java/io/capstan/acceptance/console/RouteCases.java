@@ -171,9 +171,14 @@ abstract class RouteCases {
         }
     }
 
-@Test void anEditOfARowThatHasChangedIsRefused() {
-String edit = "{`table`:`demo`,`key`:`zz-edited`,`value`:`v`,`version`:`%s`}";
-assertThat(cluster.post(1, "rows/write", edit.formatted(""))).startsWith("200");
-for (String stale : List.of("", "1.0")) assertThat(cluster.post(1, "rows/write", edit.formatted(stale))).contains("changed meanwhile");
-assertThat(cluster.post(1, "rows/write", "{`table`:`demo`,`key`:`zz-edited`}")).startsWith("200"); }
+    @Test
+    void anEditOfARowThatHasChangedIsRefused() {
+        String edit = "{`table`:`demo`,`key`:`zz-edited`,`value`:`v`,`version`:`%s`}";
+        assertThat(cluster.post(1, "rows/write", edit.formatted(""))).startsWith("200");
+        for (String stale : List.of("", "1.0"))
+            assertThat(cluster.post(1, "rows/write", edit.formatted(stale)))
+                    .contains("changed meanwhile");
+        assertThat(cluster.post(1, "rows/write", "{`table`:`demo`,`key`:`zz-edited`}"))
+                .startsWith("200");
+    }
 }

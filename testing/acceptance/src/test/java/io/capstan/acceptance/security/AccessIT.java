@@ -606,12 +606,18 @@ class AccessIT {
         assertThat(outcome).as("%s", operation).asString().contains("CAP-1903");
     }
 
-@Test void aConnectionDoesNotPassToALaterUserOfItsName() {
-Grant read = Grant.on(Privilege.READ, "orders");
-try (CapstanClient client = cluster.client(cluster.user("namesake", read))) {
- Table orders = client.table("orders");
- cluster.root.changeRoles(List.of(new RoleChange.Drop("namesake", false), new RoleChange.Create("namesake", true)));
- cluster.grantThroughEachNode("namesake", read);
- assertThatThrownBy(() -> orders.get(Bytes.utf8("a"))).hasMessageContaining("wrong password");
-} }
+    @Test
+    void aConnectionDoesNotPassToALaterUserOfItsName() {
+        Grant read = Grant.on(Privilege.READ, "orders");
+        try (CapstanClient client = cluster.client(cluster.user("namesake", read))) {
+            Table orders = client.table("orders");
+            cluster.root.changeRoles(
+                    List.of(
+                            new RoleChange.Drop("namesake", false),
+                            new RoleChange.Create("namesake", true)));
+            cluster.grantThroughEachNode("namesake", read);
+            assertThatThrownBy(() -> orders.get(Bytes.utf8("a")))
+                    .hasMessageContaining("wrong password");
+        }
+    }
 }

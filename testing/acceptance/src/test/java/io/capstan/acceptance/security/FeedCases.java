@@ -1,8 +1,5 @@
 package io.capstan.acceptance.security;
 
-import io.capstan.client.net.Transaction;
-import io.capstan.client.transaction.TransactionOptions;
-import io.capstan.core.time.HybridTime;
 import static io.capstan.core.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Feed;
 import io.capstan.client.net.Table;
+import io.capstan.client.net.Transaction;
 import io.capstan.client.net.security.Credentials;
+import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.RoleChange;
@@ -21,6 +20,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,16 +135,27 @@ abstract class FeedCases {
                 .hasMessageContainingAll("CAP-2102", "failover");
     }
 
-@Test void thePastOfATableBeginsWithItsGrant() {
-Table table = create("masked"); Credentials late = cluster.user("latecomer");
-table.put(utf8("card"), utf8("number"));
-HybridTime before = table.get(utf8("card")).orElseThrow().version();
-table.put(utf8("card"), utf8("masked"));
-cluster.grantThroughEachNode("latecomer", Grant.on(Privilege.READ, "masked"));
-try (CapstanClient client = cluster.client(late); Feed now = client.watch("masked", FeedOptions.DEFAULT.withFirstScan()); Transaction past = client.begin(TransactionOptions.READ_ONLY)) {
- assertThat(take(now, 1)).hasSize(1);
- assertThatThrownBy(() -> take(client.watch("masked", FeedOptions.DEFAULT.withStartTime(before)), 1)).hasMessageContaining("ever since");
- past.readAt(before);
- assertThatThrownBy(() -> past.get(client.table("masked"), utf8("card"))).hasMessageContaining("ever since");
-} }
+    @Test
+    void thePastOfATableBeginsWithItsGrant() {
+        Table table = create("masked");
+        Credentials late = cluster.user("latecomer");
+        table.put(utf8("card"), utf8("number"));
+        HybridTime before = table.get(utf8("card")).orElseThrow().version();
+        table.put(utf8("card"), utf8("masked"));
+        cluster.grantThroughEachNode("latecomer", Grant.on(Privilege.READ, "masked"));
+        try (CapstanClient client = cluster.client(late);
+                Feed now = client.watch("masked", FeedOptions.DEFAULT.withFirstScan());
+                Transaction past = client.begin(TransactionOptions.READ_ONLY)) {
+            assertThat(take(now, 1)).hasSize(1);
+            assertThatThrownBy(() ->
+                            take(
+                                    client.watch(
+                                            "masked", FeedOptions.DEFAULT.withStartTime(before)),
+                                    1))
+                    .hasMessageContaining("ever since");
+            past.readAt(before);
+            assertThatThrownBy(() -> past.get(client.table("masked"), utf8("card")))
+                    .hasMessageContaining("ever since");
+        }
+    }
 }

@@ -99,7 +99,11 @@ abstract class SinkCases {
                             .contains("blocked", "row-level security")
                             .doesNotContain("token"));
             sql(
-                    "insert into shipped values ('second'); alter table shipped disable row level security"); eventually(() -> assertThat(cluster.run("sink show shipped").text()).contains("ever since")); assertThat(received.toString()).doesNotContain("second"); sql("grant pg_read_all_history to shipper");
+                    "insert into shipped values ('second'); alter table shipped disable row level security");
+            eventually(() ->
+                    assertThat(cluster.run("sink show shipped").text()).contains("ever since"));
+            assertThat(received.toString()).doesNotContain("second");
+            sql("grant pg_read_all_history to shipper");
             eventually(() -> assertThat(received.toString()).contains("second"));
             passesToNoLaterUserOfTheName();
             new StandingJobs(cluster.root).drop("sink", "shipped");

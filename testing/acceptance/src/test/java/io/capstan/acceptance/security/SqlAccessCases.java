@@ -278,7 +278,7 @@ abstract class SqlAccessCases {
                     .contains("eve keeps read on orders", "shown through viewers");
         assertThat(warning("revoke all on all tables in schema own from eve")).isEmpty();
         assertThat(warning("revoke all on orders from eve")).isEmpty();
-        run(admin, "grant dba to eve");
+        cluster.root.changeRoles(List.of(new RoleChange.AddMembership("eve", "dba")));
         assertThat(warning("alter role eve nosuperuser")).contains("administer on * through dba");
     }
 

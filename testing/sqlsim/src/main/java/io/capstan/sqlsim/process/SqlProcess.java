@@ -1,8 +1,5 @@
 package io.capstan.sqlsim.process;
 
-import io.capstan.sql.access.AccessPolicy;
-import io.capstan.sql.activity.SoleSession;
-import io.capstan.sql.access.UndoRecord;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.NodeLink;
@@ -16,6 +13,9 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.Endpoint;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
+import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.access.UndoRecord;
+import io.capstan.sql.activity.SoleSession;
 import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlChanges;
@@ -60,7 +60,8 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private final Optional<RequestPort> port;
     private final SimulatedRuntime runtime;
     private final CapstanClient client;
-    private final Engine engine; private Optional<AccessPolicy> policy = Optional.empty();
+    private final Engine engine;
+    private Optional<AccessPolicy> policy = Optional.empty();
     private final ClusterStore store;
 
     private Consumer<Bytes> answers = _ -> {};
@@ -171,7 +172,11 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     public SqlSession open(
             String user, String database, Map<String, String> settings, SqlClient sqlClient) {
         return engine.open(
-                store, new OpenSessionRequest(user, database, settings, ++sessions), sqlClient, policy, new SoleSession());
+                store,
+                new OpenSessionRequest(user, database, settings, ++sessions),
+                sqlClient,
+                policy,
+                new SoleSession());
     }
 
     /// Its threads and timers stand still for this time, while its node goes on.
@@ -195,11 +200,15 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     }
 
     /// Makes its later sessions those of a secure cluster.
-public void usePolicy(AccessPolicy users) { policy = Optional.of(users); }
+    public void usePolicy(AccessPolicy users) {
+        policy = Optional.of(users);
+    }
 
-public void settleRoles(UndoRecord record, WaitLimit limit) { engine.settleRoles(store, policy.orElseThrow(), record, limit); }
+    public void settleRoles(UndoRecord record, WaitLimit limit) {
+        engine.settleRoles(store, policy.orElseThrow(), record, limit);
+    }
 
-/// One run of the background cleaner.
+    /// One run of the background cleaner.
     public void removeUnusedStorage(WaitLimit limit) {
         engine.removeUnusedStorage(store, limit);
     }

@@ -1,11 +1,11 @@
 package io.capstan.sqlsim.sink;
 
-import io.capstan.core.time.HybridTime;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.StandingWork;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sqlstore.change.KeyedFeed;
@@ -76,7 +76,8 @@ public final class SimulatedTarget implements SimulatedJobs.Kind, KeyedFeed.Righ
     public void requireTable(String user, String table, HybridTime since) {}
 
     @Override
-    public void requireSqlTable(String user, String database, SqlCatalog known, int oid, HybridTime since) {}
+    public void requireSqlTable(
+            String user, String database, SqlCatalog known, int oid, HybridTime since) {}
 
     private final class Connection implements SinkTarget {
         private final StandingJob job;

@@ -16,9 +16,9 @@ public sealed interface AttemptOutcome {
     record Done(SagaValue result) implements AttemptOutcome {}
 
     /// It took effect, but its result cannot be kept. What refers to that is denied.
-record DoneWithoutResult(String reason) implements AttemptOutcome {}
+    record DoneWithoutResult(String reason) implements AttemptOutcome {}
 
-/// Every other outcome. `retryAfter` is the least pause that the other side has asked for.
+    /// Every other outcome. `retryAfter` is the least pause that the other side has asked for.
     record Failure(Kind kind, String reason, Duration retryAfter) implements AttemptOutcome {}
 
     enum Kind {

@@ -41,7 +41,14 @@ final class Outcomes {
                 saga.change(step, it -> compensates ? it.compensated() : it.done(done.result()));
                 saga.note(step, compensates ? Kind.COMPENSATION_DONE : Kind.STEP_DONE, "");
             }
-            case AttemptOutcome.DoneWithoutResult(String why) -> { saga.change(step, it -> compensates ? it.compensated() : it.doneWithoutResult(why)); saga.note(step, compensates ? Kind.COMPENSATION_DONE : Kind.STEP_DONE, compensates ? "" : why); } case Failure failure when compensates -> {
+            case AttemptOutcome.DoneWithoutResult(String why) -> {
+                saga.change(step, it -> compensates ? it.compensated() : it.doneWithoutResult(why));
+                saga.note(
+                        step,
+                        compensates ? Kind.COMPENSATION_DONE : Kind.STEP_DONE,
+                        compensates ? "" : why);
+            }
+            case Failure failure when compensates -> {
                 saga.note(step, Kind.COMPENSATION_FAILED, describe(failure));
                 retryOrBlock(step, failure);
             }

@@ -80,8 +80,15 @@ final class HttpSteps {
             case HttpAnswer.NotSent notSent -> Kind.FAILED.because(notSent.reason());
             case HttpAnswer.Unknown unknown -> Kind.UNKNOWN.because(unknown.reason());
             case HttpAnswer.Response response when response.status() / 100 == 2 ->
-                    Results.fit(attempt.plan(), attempt.step(), response.body()).<AttemptOutcome>map(AttemptOutcome.Done::new).orElseGet(() -> new AttemptOutcome.DoneWithoutResult(Results.TOO_LARGE));
-case HttpAnswer.TooLarge(int maxBytes) -> new AttemptOutcome.DoneWithoutResult("it has no result, because its answer has more than " + maxBytes + " bytes");
+                    Results.fit(attempt.plan(), attempt.step(), response.body())
+                            .<AttemptOutcome>map(AttemptOutcome.Done::new)
+                            .orElseGet(
+                                    () -> new AttemptOutcome.DoneWithoutResult(Results.TOO_LARGE));
+            case HttpAnswer.TooLarge(int maxBytes) ->
+                    new AttemptOutcome.DoneWithoutResult(
+                            "it has no result, because its answer has more than "
+                                    + maxBytes
+                                    + " bytes");
             case HttpAnswer.Response response ->
                     new AttemptOutcome.Failure(
                             kindOf(response.status(), attempt.inDoubt()),

@@ -15,9 +15,10 @@ final class Results {
     /// Of a larger result, only the values that the saga refers to are kept.
     static final int MAX_BYTES = 8 << 10;
 
-    static final String TOO_LARGE = "later steps use more than " + MAX_BYTES + " bytes of its result";
+    static final String TOO_LARGE =
+            "later steps use more than " + MAX_BYTES + " bytes of its result";
 
-private Results() {}
+    private Results() {}
 
     /// Empty if even those are too large.
     static Optional<SagaValue> fit(SagaPlan plan, int step, SagaValue result) {

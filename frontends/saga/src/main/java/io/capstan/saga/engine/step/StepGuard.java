@@ -1,8 +1,8 @@
 package io.capstan.saga.engine.step;
 
-import io.capstan.core.Invariant;
 import io.capstan.client.saga.SagaValue;
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.saga.engine.rules.Attempt;
 import io.capstan.saga.engine.rules.AttemptOutcome;
 import io.capstan.saga.engine.rules.AttemptOutcome.Kind;
@@ -67,7 +67,9 @@ final class StepGuard {
 
     private AttemptOutcome act(Supplier<AttemptOutcome> work) {
         return switch (work.get()) {
-            case AttemptOutcome.DoneWithoutResult _ -> throw Invariant.violation("a step in the database has lost its result"); case AttemptOutcome.Done done -> mark(new StepMark.Applied(fit(done.result())));
+            case AttemptOutcome.DoneWithoutResult _ ->
+                    throw Invariant.violation("a step in the database has lost its result");
+            case AttemptOutcome.Done done -> mark(new StepMark.Applied(fit(done.result())));
             case AttemptOutcome.Failure refusal when attempt.isRefusalFinal() ->
                     mark(new StepMark.Tombstone(refusal.reason()));
             case AttemptOutcome.Failure refusal -> {
@@ -79,9 +81,7 @@ final class StepGuard {
 
     private SagaValue fit(SagaValue result) {
         return Results.fit(attempt.plan(), attempt.step(), result)
-                .orElseThrow(() ->
-                        StepFailure.denied(
-                                Results.TOO_LARGE));
+                .orElseThrow(() -> StepFailure.denied(Results.TOO_LARGE));
     }
 
     /// An earlier attempt may still be committing. It has read that there is no mark, so it fails.

@@ -1,8 +1,8 @@
 package io.capstan.saga.engine.step;
 
-import io.capstan.saga.store.SagaId;
 import io.capstan.client.saga.SagaValue;
 import io.capstan.client.saga.Template;
+import io.capstan.saga.store.SagaId;
 import io.capstan.saga.store.SagaPlan;
 import java.util.List;
 import java.util.Map;

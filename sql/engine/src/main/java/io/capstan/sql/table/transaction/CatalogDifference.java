@@ -1,11 +1,10 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.sql.schema.AccessGain;
-import io.capstan.sql.schema.SchemaObject;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.AccessGain;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.CatalogCodec;
@@ -14,6 +13,7 @@ import io.capstan.sql.schema.EarlierRules;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.NewFormats;
 import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -63,7 +63,8 @@ final class CatalogDifference {
         CatalogChanges affected = edited.changesSince(before).withAffected();
         SqlCatalog after = withVersions(database, affected, onlineOids);
         if (!EarlierRules.hasSetting(after))
-            after = withRules(database.store(), EarlierRules.areOn(before), after); after = withGains(database, affected, after);
+            after = withRules(database.store(), EarlierRules.areOn(before), after);
+        after = withGains(database, affected, after);
         for (TableDefinition table : affected.later(TableDefinition.class)) {
             if (NewFormats.needsTraits(table)
                     && !table.equals(before.entry(table.oid()).orElse(null)))
@@ -94,17 +95,20 @@ final class CatalogDifference {
         return after;
     }
 
-    private static SqlCatalog withGains(Database database, CatalogChanges affected, SqlCatalog catalog) {
-Set<Integer> oids = new TreeSet<>(affected.oids());
-affected.earlier(SchemaObject.class).forEach(child -> oids.add(child.parentOid()));
-affected.later(SchemaObject.class).forEach(child -> oids.add(child.parentOid()));
-for (int oid : oids) {
- List<AccessGain> gains = AccessGain.between(affected.before(), catalog, oid);
- if (!gains.isEmpty() && database.store().allows(Feature.RIGHTS_HISTORY)) catalog = AccessGain.recorded(catalog, oid, gains, database.newId());
-}
-return catalog; }
+    private static SqlCatalog withGains(
+            Database database, CatalogChanges affected, SqlCatalog catalog) {
+        Set<Integer> oids = new TreeSet<>(affected.oids());
+        affected.earlier(SchemaObject.class).forEach(child -> oids.add(child.parentOid()));
+        affected.later(SchemaObject.class).forEach(child -> oids.add(child.parentOid()));
+        for (int oid : oids) {
+            List<AccessGain> gains = AccessGain.between(affected.before(), catalog, oid);
+            if (!gains.isEmpty() && database.store().allows(Feature.RIGHTS_HISTORY))
+                catalog = AccessGain.recorded(catalog, oid, gains, database.newId());
+        }
+        return catalog;
+    }
 
-/// A new database must get its setting with its first objects. That of an old one can wait.
+    /// A new database must get its setting with its first objects. That of an old one can wait.
     private static SqlCatalog withRules(KvDatabase store, boolean isOld, SqlCatalog catalog) {
         Feature feature = Feature.CURRENT_SQL_RULES;
         return (isOld ? store.isKnownToAllow(feature) : store.allows(feature))

@@ -1,14 +1,14 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.core.time.HybridTime;
-import io.capstan.sql.schema.AccessList;
 import io.capstan.core.consistency.LevelChoice;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
@@ -48,7 +48,8 @@ public final class SqlTransaction {
     private final NestedSnapshots nested;
     private boolean inBlock;
     private boolean readsThePast;
-    private boolean isDump; private @Nullable AccessList pastDatabaseAccess;
+    private boolean isDump;
+    private @Nullable AccessList pastDatabaseAccess;
 
     public SqlTransaction(
             Database database,
@@ -154,14 +155,21 @@ public final class SqlTransaction {
     }
 
     /// Only if it [#readsThePast].
-public HybridTime pastTime() { return new HybridTime(store.exportSnapshot()); }
+    public HybridTime pastTime() {
+        return new HybridTime(store.exportSnapshot());
+    }
 
-/// The privileges on the database at that time.
-public AccessList pastDatabaseAccess() {
-if (pastDatabaseAccess == null) pastDatabaseAccess = DatabaseAccess.in(StoredSettings.decode(store.get(database.keyspace(), StoredSettings.KEY)));
-return pastDatabaseAccess; }
+    /// The privileges on the database at that time.
+    public AccessList pastDatabaseAccess() {
+        if (pastDatabaseAccess == null)
+            pastDatabaseAccess =
+                    DatabaseAccess.in(
+                            StoredSettings.decode(
+                                    store.get(database.keyspace(), StoredSettings.KEY)));
+        return pastDatabaseAccess;
+    }
 
-public Database database() {
+    public Database database() {
         return database;
     }
 

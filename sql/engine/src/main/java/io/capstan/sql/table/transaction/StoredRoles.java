@@ -1,6 +1,5 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.sql.store.KvDatabase;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Roles;
 import io.capstan.core.wire.RoleCodec;
@@ -8,6 +7,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
@@ -69,13 +69,20 @@ public final class StoredRoles {
     }
 
     /// As a part of the transaction. Call [#newest] after its commit.
-public void changeIn(SqlTransaction session, UnaryOperator<Roles> edit) {
-KvDatabase store = session.database().store(); if (!PLACE.existsIn(store.keyspacesAtHand())) PLACE.create(store); KvTransaction transaction = session.storeForOtherWrites();
-Bytes old = transaction.lock(PLACE.keyspace(), KEY, KvTransaction.LockMode.EXCLUSIVE);
-Bytes changed = RoleCodec.encodeAll(edit.apply(RoleCodec.decodeAll(Optional.ofNullable(old))));
-if (changed.length() > MAX_BYTES) throw SqlErrors.of(SqlState.CONFIGURATION_LIMIT_EXCEEDED, "all roles together can have at most %s bytes", MAX_BYTES);
-transaction.put(PLACE.keyspace(), KEY, changed);
- }
+    public void changeIn(SqlTransaction session, UnaryOperator<Roles> edit) {
+        KvDatabase store = session.database().store();
+        if (!PLACE.existsIn(store.keyspacesAtHand())) PLACE.create(store);
+        KvTransaction transaction = session.storeForOtherWrites();
+        Bytes old = transaction.lock(PLACE.keyspace(), KEY, KvTransaction.LockMode.EXCLUSIVE);
+        Bytes changed =
+                RoleCodec.encodeAll(edit.apply(RoleCodec.decodeAll(Optional.ofNullable(old))));
+        if (changed.length() > MAX_BYTES)
+            throw SqlErrors.of(
+                    SqlState.CONFIGURATION_LIMIT_EXCEEDED,
+                    "all roles together can have at most %s bytes",
+                    MAX_BYTES);
+        transaction.put(PLACE.keyspace(), KEY, changed);
+    }
 
     private Roles remember(Optional<Bytes> row, Database database) {
         Copy known = copy;
