@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.table.transaction.ReadTables;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlErrors;
@@ -90,7 +91,7 @@ record MaterializedViews(SchemaEdit edit) {
                                         "\"%s\" is not a materialized view",
                                         table.name()));
         edit.access().requireOwner(table);
-        if (refresh.concurrently()) requireConcurrent(table, refresh);
+        if (refresh.concurrently()) { requireConcurrent(table, refresh); edit.change().keepReaders(table); }
         edit.put(
                 MaterializedQuery.define(
                         edit.withNewStorage(table), definition, refresh.withData()));
@@ -106,7 +107,7 @@ record MaterializedViews(SchemaEdit edit) {
                 StatementBinder.forDefinitions(names.forView(view)).withPoliciesOf(names);
         QueryPlan query = binder.viewQuery(view);
         BoundStatement bound = binder.finish();
-        edit.context().useRows(bound.relations());
+        edit.context().transaction().readTables().lock(ReadTables.onlyRead(bound.needs())); edit.context().useRows(bound.relations());
         new TableCreation(edit)
                 .fill(
                         edit.table(table.oid()),

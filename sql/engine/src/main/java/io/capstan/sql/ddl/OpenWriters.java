@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.syntax.TableLockMode;
 import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.activity.SessionReport.Progress;
 import io.capstan.sql.error.SqlException;
@@ -74,7 +75,7 @@ final class OpenWriters {
         return isSameStatement
                 || waitedMillis < OnlineTable.UNCHECKED_WRITE_MILLIS
                 || other.work().writtenTableOids().contains(oid)
-                || other.tableLocks().stream().anyMatch(lock -> lock.oid() == oid);
+                || other.tableLocks().stream().anyMatch(lock -> lock.oid() == oid && lock.mode() != TableLockMode.ACCESS_SHARE);
     }
 
     /// Two of them would wait for each other.

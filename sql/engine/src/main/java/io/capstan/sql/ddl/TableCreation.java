@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.table.transaction.ReadTables;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.VariableValues;
@@ -69,7 +70,7 @@ record TableCreation(SchemaEdit edit) {
         edit.put(table);
         new DirectoryTables(edit).update(edit.catalogOfStorage());
         if (!create.withData()) return OptionalLong.empty();
-        edit.context().useRows(bound.relations());
+        edit.context().transaction().readTables().lock(ReadTables.onlyRead(bound.needs())); edit.context().useRows(bound.relations());
         long rows =
                 fill(
                         edit.table(table.oid()),

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.table.transaction.ReadTables;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
@@ -45,7 +46,7 @@ final class RowPlan implements Plan {
     private final SessionContext context;
     private final Body body;
     private final BoundStatement bound;
-    private final boolean isReplayable;
+    private final boolean isReplayable; private @Nullable List<Integer> readOids;
     private @Nullable List<TableDefinition> tables;
     private @Nullable PlanVariants variants;
     private final Optional<List<ResultColumn>> columns;
@@ -281,7 +282,7 @@ final class RowPlan implements Plan {
         if (!onlyReads()) context.transaction().levels().beginWrite(tables(), callsRoutines());
         context.transaction().local().announce(callsRoutines());
         for (TableDefinition table : tables()) context.transaction().announce(table);
-        if (bound.locksRows() && context.state().isInBlock()) requireLockableTables();
+        if (readOids == null) readOids = ReadTables.onlyRead(bound.needs()); context.transaction().readTables().lock(readOids); if (bound.locksRows() && context.state().isInBlock()) requireLockableTables();
         if (!onlyReads()) context.allowStaging();
         if (othersMayWrite) {
             context.view().freeze(context.memory());

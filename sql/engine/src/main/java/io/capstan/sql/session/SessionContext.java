@@ -476,7 +476,10 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public RowStore rowsToRead(TableDefinition table) {
-        return direct != null ? direct.rows : view.reader(table, transaction().rows(table));
+        if (direct != null) return direct.rows;
+// A plan locks only the tables that it names, since it may read few of their partitions.
+if (!table.traits().parentOids().isEmpty()) transaction().readTables().lock(List.of(table.oid()));
+return view.reader(table, transaction().rows(table));
     }
 
     /// Lets that run stand in for a transaction. Null ends that.

@@ -130,7 +130,9 @@ public final class LocalChecks {
                         : !database.store().replicas().equals(KvReplicas.NONE));
     }
 
-    boolean readsRegionally() {
+    boolean usesCentralTable() { return usesCentral; }
+
+boolean readsRegionally() {
         return !regional.isEmpty() && isPossible();
     }
 

@@ -87,7 +87,7 @@ public final class ReadLevels {
     }
 
     private void beginAgain(boolean inThePast) {
-        store.replace(begin(inThePast));
+        transaction.tableLocks.ended(store); store.replace(begin(inThePast));
         store.freshness().cover(transaction::readableKeyspaces);
     }
 
@@ -255,7 +255,10 @@ public final class ReadLevels {
         return attempt != null;
     }
 
-    boolean readsAtReplicas(TableDefinition table) {
+    /// Whether the statement waits for the leaders as long as it takes.
+boolean readsAtLeaders() { return route == ReadRoute.LEADERS && !hasPastSnapshot; }
+
+boolean readsAtReplicas(TableDefinition table) {
         return attempt != null
                 && hasSnapshots(table)
                 && (chosen() != null || weakTables.contains(table));

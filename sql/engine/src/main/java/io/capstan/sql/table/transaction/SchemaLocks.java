@@ -104,7 +104,7 @@ final class SchemaLocks {
                 && table.schemaOid() == old.schemaOid()
                 && table.storage().equals(old.storage())
                 && table.columns().equals(old.columns())
-                && table.allIndexes().containsAll(old.allIndexes())
+                && table.storageIds().containsAll(old.storageIds())
                 && constraints.equals(old.constraintOids());
     }
 

@@ -32,7 +32,7 @@ public final class SqlTransaction {
     final SchemaChecks checks;
     final TableLocks tableLocks;
     final TableDependencies dependencies;
-    final UncommittedWrites pending;
+    final UncommittedWrites pending; final ReadTables readTables;
     private final Database database;
     private final KvTransaction store;
     private final ReadLevels levels;
@@ -78,7 +78,7 @@ public final class SqlTransaction {
                         isolation == Isolation.READ_COMMITTED);
         this.reads = new StatementReads(database.waitLimit());
         this.verifier = new CatalogVerifier(this);
-        this.protection = new TableProtection(this);
+        this.protection = new TableProtection(this); this.readTables = new ReadTables(this, !readOnly);
         this.rowLocks = new RowLocker(this);
         this.nested = new NestedSnapshots(this);
         this.pending = new UncommittedWrites(this);
@@ -189,7 +189,9 @@ public final class SqlTransaction {
         return protection;
     }
 
-    public RowLocker rowLocks() {
+    public ReadTables readTables() { return readTables; }
+
+public RowLocker rowLocks() {
         return rowLocks;
     }
 
@@ -412,7 +414,7 @@ public final class SqlTransaction {
     public void rollbackTo(Savepoint savepoint) {
         pending.rollbackTo(savepoint.writes);
         schema.rollbackTo(savepoint.base, savepoint.edited);
-        checks.keepFirstWritten(savepoint.dependencies);
+        checks.keepFirstWritten(savepoint.dependencies); readTables.keepFirst(savepoint.readTables);
     }
 
     /// ROLLBACK TO SAVEPOINT. The store can release table locks only all together, so they stay if
@@ -420,7 +422,7 @@ public final class SqlTransaction {
     public void rollbackToNamed(Savepoint savepoint) {
         rollbackTo(savepoint);
         if (!schema.isChanging()) store.locks().undoSince(savepoint.rowLocks);
-        dependencies.releaseUnneeded();
+        dependencies.releaseUnneeded(readTables);
         if (!savepoint.hadTableLocks && !schema.isChanging() && !dependencies.needTableLocks())
             tableLocks.releaseAll();
     }

@@ -41,8 +41,8 @@ final class TableLockHolder {
     private static final int ROW_LOCKERS = WRITER_KEYS + 1;
     private static final int MAINTENANCE = WRITER_KEYS + 2;
 
-    /// The keys of ROW EXCLUSIVE for one who `writes`, else of ROW SHARE.
-    record UserKeys(LockPlace place, int oid, boolean writes) implements KvLocks.SharedKeys {
+    /// The keys of ACCESS SHARE, ROW SHARE or ROW EXCLUSIVE.
+    record UserKeys(LockPlace place, int oid, TableLockMode mode) implements KvLocks.SharedKeys {
         @Override
         public String keyspace() {
             return place.keyspace();
@@ -50,7 +50,7 @@ final class TableLockHolder {
 
         @Override
         public List<Bytes> keys() {
-            return IntStream.concat(
+            if (mode == TableLockMode.ACCESS_SHARE) return place.keys(oid, READERS); boolean writes = mode == TableLockMode.ROW_EXCLUSIVE; return IntStream.concat(
                             IntStream.range(0, writes ? WRITER_KEYS : 0), IntStream.of(ROW_LOCKERS))
                     .boxed()
                     .flatMap(number -> place.keys(oid, number).stream())
@@ -89,13 +89,9 @@ final class TableLockHolder {
         waits = wait || lingerMillis > 0;
         timeoutMillis = wait ? database.waitLimit().lockTimeoutMillis() : lingerMillis;
         if (timeoutMillis > 0) timeoutMillis = Math.max(timeoutMillis, lingerMillis);
-        boolean excludesLockers = mode.conflictsWith(TableLockMode.ROW_SHARE);
-        if (mode != TableLockMode.ACCESS_SHARE
-                && !lock(oid, ROW_LOCKERS, excludesLockers ? LockMode.EXCLUSIVE : LockMode.SHARED))
-            return false;
+        if (!lockFirstKeys(oid, held, mode)) return false;
         return switch (mode) {
-            case ACCESS_SHARE -> lock(oid, READERS, LockMode.SHARED);
-            case ROW_SHARE -> true;
+            case ACCESS_SHARE, ROW_SHARE -> true;
             case ROW_EXCLUSIVE -> lockAllWriterKeys(oid);
             case SHARE_UPDATE_EXCLUSIVE -> lock(oid, MAINTENANCE, LockMode.EXCLUSIVE);
             case SHARE -> lock(oid, MAINTENANCE, LockMode.SHARED) && lockFreeWriterKey(oid);
@@ -103,7 +99,21 @@ final class TableLockHolder {
         };
     }
 
-    /// For a holder of SHARE that is about to release it: whether it is the last one.
+    private boolean lockFirstKeys(int oid, @Nullable TableLockMode held, TableLockMode mode) {
+ if (mode == TableLockMode.ACCESS_SHARE) return lock(oid, READERS, LockMode.SHARED);
+ if (mode == TableLockMode.ACCESS_EXCLUSIVE) return excludeEverybody(oid, held == null);
+ return lock(oid, ROW_LOCKERS, mode == TableLockMode.EXCLUSIVE ? LockMode.EXCLUSIVE : LockMode.SHARED); }
+
+/// A reader may write next. So this gives the row lockers' key back while it waits for readers.
+private boolean excludeEverybody(int oid, boolean holdsNothing) {
+ if (holdsNothing) {
+   if (!lock(oid, ROW_LOCKERS, LockMode.EXCLUSIVE)) return false;
+   if (lock(place.keys(oid, READERS), LockMode.EXCLUSIVE, false)) return true;
+   transaction.locks().undo(place.keyspace(), place.keys(oid, ROW_LOCKERS));
+ }
+ return lock(oid, READERS, LockMode.EXCLUSIVE) && lock(oid, ROW_LOCKERS, LockMode.EXCLUSIVE); }
+
+/// For a holder of SHARE that is about to release it: whether it is the last one.
     boolean isOnlyHolder(int oid) {
         place = LockPlace.ofFirstShard(database.keyspace());
         return lock(place.keys(oid, MAINTENANCE), LockMode.EXCLUSIVE, false);
@@ -121,12 +131,11 @@ final class TableLockHolder {
         if (inOneRequest) keys.addAll(place.keys(oid, 0));
         return lock(keys, LockMode.EXCLUSIVE, waits)
                 && (hasWriterKey || inOneRequest || lock(oid, 0, LockMode.EXCLUSIVE))
-                && (!mode.conflictsWith(TableLockMode.ACCESS_SHARE)
-                        || lock(oid, READERS, LockMode.EXCLUSIVE));
+                ;
     }
 
     private boolean lockAllWriterKeys(int oid) {
-        return lock(new UserKeys(place, oid, true).keys(), LockMode.SHARED, waits);
+        return lock(new UserKeys(place, oid, TableLockMode.ROW_EXCLUSIVE).keys(), LockMode.SHARED, waits);
     }
 
     private boolean lockFreeWriterKey(int oid) {

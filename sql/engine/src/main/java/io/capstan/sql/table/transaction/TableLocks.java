@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.kernel.port.Readers;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The locks that the transaction of a session holds on tables and views, and its waits for them.
 ///
-/// LOCK TABLE and schema changes take them. Writers in a block [share][#share] those of their node,
+/// LOCK TABLE and schema changes take them. Readers and writers [share][#share] those of their node,
 /// and take their own only when that is refused or they meet a [fence][Fences]. Own locks outlast a
 /// transaction of the store that is repeated, so a writer that has waited once cannot be overtaken
 /// again.
@@ -129,16 +130,14 @@ public final class TableLocks {
         return isRepeatable.getAsBoolean();
     }
 
-    /// Takes ROW SHARE or ROW EXCLUSIVE together with the node's other sessions, without waiting
+    /// Takes one of the three weakest modes together with the node's other sessions, without waiting
     /// for a holder.
-    KvLocks.Sharing share(
-            TableDefinition table, Bytes key, TableLockMode mode, KvTransaction transaction) {
-        int oid = table.oid();
+    KvLocks.Sharing share(RelationDefinition relation, Bytes key, TableLockMode mode, KvTransaction transaction) { int oid = relation.oid();
         TableLockMode before = shared.get(oid);
-        if (before == mode || before == TableLockMode.ROW_EXCLUSIVE)
+        if (before != null && before.compareTo(mode) >= 0)
             return KvLocks.Sharing.HELD_THROUGHOUT;
         sharer = transaction;
-        places.computeIfAbsent(oid, _ -> new RegionalLocks(database).near(table, key));
+        places.computeIfAbsent(oid, _ -> relation instanceof TableDefinition table ? new RegionalLocks(database).near(table, key) : LockPlace.ofFirstShard(database.keyspace()));
         KvLocks.Sharing result = transaction.locks().share(keysOf(oid, mode));
         if (result != KvLocks.Sharing.REFUSED) {
             shared.put(oid, mode);
@@ -155,20 +154,17 @@ public final class TableLocks {
 
     private KvLocks.SharedKeys keysOf(int oid, TableLockMode mode) {
         return new TableLockHolder.UserKeys(
-                Objects.requireNonNull(places.get(oid)), oid, mode == TableLockMode.ROW_EXCLUSIVE);
+                Objects.requireNonNull(places.get(oid)), oid, mode);
     }
 
-    void unshareUnless(IntPredicate isNeeded) {
-        for (int oid : List.copyOf(shared.keySet())) if (!isNeeded.test(oid)) unshare(oid);
-    }
+    void unshareUnless(IntPredicate isWritten, IntPredicate isRead) {
+for (int oid : List.copyOf(shared.keySet())) if (!isWritten.test(oid)) unshare(oid, isRead.test(oid)); }
 
-    private void unshare(int oid) {
-        shared.remove(oid);
-        publish(null);
-        KvLocks locks = Objects.requireNonNull(sharer).locks();
-        locks.unshare(keysOf(oid, TableLockMode.ROW_SHARE));
-        locks.unshare(keysOf(oid, TableLockMode.ROW_EXCLUSIVE));
-    }
+private void unshare(int oid, boolean keepsReading) {
+ if (keepsReading) shared.put(oid, TableLockMode.ACCESS_SHARE); else shared.remove(oid);
+ publish(null); KvLocks locks = Objects.requireNonNull(sharer).locks();
+ if (!keepsReading) locks.unshare(keysOf(oid, TableLockMode.ACCESS_SHARE));
+ locks.unshare(keysOf(oid, TableLockMode.ROW_SHARE)); locks.unshare(keysOf(oid, TableLockMode.ROW_EXCLUSIVE)); }
 
     /// What a transaction of the store has shared ends with it.
     void ended(KvTransaction transaction) {
@@ -184,11 +180,8 @@ public final class TableLocks {
     void lock(RelationDefinition relation, TableLockMode mode, Wait wait) {
         database.waitLimit().requireThread();
         TableLockMode sharedMode = shared.get(relation.oid());
-        if (sharedMode != null) {
-            lockOwn(relation, sharedMode, Wait.AT_ONCE);
-            unshare(relation.oid());
-        }
-        lockOwn(relation, mode, wait);
+if (sharedMode == TableLockMode.ACCESS_SHARE ? mode == TableLockMode.ACCESS_EXCLUSIVE : sharedMode != null) {
+  lockOwn(relation, Objects.requireNonNull(sharedMode), Wait.AT_ONCE); unshare(relation.oid(), false); } lockOwn(relation, mode, wait);
     }
 
     /// To wait alone, a first statement fails with a conflict, and [waits][#prepareRepetition] once

@@ -35,7 +35,7 @@ public final class TableProtection {
     /// For a transaction that cannot be repeated: makes schema changes wait for its writes, as for
     /// those of a block.
     public void protectTables() {
-        protectsTables = true;
+        protectsTables = true; transaction.readTables.lockFromNowOn();
     }
 
     /// Empty where nobody needs to hear of removals, or the store cannot release single locks.
@@ -79,8 +79,10 @@ public final class TableProtection {
     }
 
     private void protect(TableDefinition stored, Bytes key) {
-        if (!protectsTables || !dependencies.protect(stored, key, store)) return;
-        // The statement must see what the holder has committed.
+        if (protectsTables && dependencies.protect(stored, key, store)) seeWhatHolderCommitted(); }
+
+/// After a wait for a table lock: starts the statement again, if that gives it a newer snapshot.
+void seeWhatHolderCommitted() {
         if (transaction.canRestartStatement() && tableLocks.mayRepeatStatement())
             throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the table was locked");
     }
