@@ -17,4 +17,11 @@
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version><scope>test</scope></dependency>
   </dependencies>
+  <build><plugins>
+    <!-- The acceptance tests run the differential tests against a node. -->
+    <plugin><artifactId>maven-jar-plugin</artifactId>
+      <executions><execution><goals><goal>test-jar</goal></goals>
+        <configuration><includes><include>io/capstan/sql/differential/**</include></includes></configuration>
+      </execution></executions></plugin>
+  </plugins></build>
 </project>

@@ -385,6 +385,57 @@ class LocksTest extends SimulatedSqlCases {
         assertThat(run(three, "commit", "select count(*) from log")).containsExactly(3L);
     }
 
+    @Test
+    void aTruncationWaitsForAReaderThatMayStillWriteAndLaterReadersWaitForIt() {
+        SqlConnection three = connect(3);
+        run(one, "insert into log values (1)", "begin", "table log");
+        SentStatement truncation = waiting(two, "truncate log");
+        pass(2);
+        run(three, "begin");
+        SentStatement later = waiting(three, "select count(*) from log");
+        assertThat(run(one, "insert into log values (2)", "select count(*) from log"))
+                .containsExactly(2L);
+        run(one, "commit");
+        assertThat(answer(truncation)).isEqualTo("0");
+        assertThat(answer(later)).isEqualTo("[[0]]");
+    }
+
+    @Test
+    void aReaderCanChangeItsTableWhileAnotherChangeWaitsForIt() {
+        run(one, "begin", "table log");
+        SentStatement alter = waiting(two, "alter table log add x int");
+        run(one, "alter table log add y int", "commit");
+        assertThat(answer(alter)).isEqualTo("0");
+    }
+
+    @Test
+    void aStatementThatWritesWaitsForTheLockOfATableThatItReads() {
+        run(one, "begin", "lock t", "update t set n = 12");
+        SentStatement insert =
+                waiting(two, "insert into log select n from t where id = 1 returning n");
+        run(one, "commit");
+        assertThat(answer(insert)).isEqualTo("[[12]]");
+    }
+
+    @Test
+    void aReaderWhoseLockIsLostFailsIfItsTableWasTruncated() {
+        run(one, "begin", "table log");
+        loseLocks(one);
+        run(two, "truncate log");
+        assertThat(answer(one, "table log")).isEqualTo("40001");
+    }
+
+    @Test
+    void anUpdateLeavesARowWhoseOldValuesItsLockingSubqueryDoesNotReturn() {
+        run(one, "begin", "update t set n = 5 where id = 1");
+        SentStatement update =
+                waiting(
+                        two,
+                        "update t set n = 6 where (id, n) in (select id, n from t where id = 1 for update)");
+        run(one, "commit");
+        assertThat(answer(update)).isEqualTo("0");
+    }
+
     private SentStatement waiting(SqlConnection connection, String sql) {
         var sent = new SentStatement(connection, sql);
         pass(1);

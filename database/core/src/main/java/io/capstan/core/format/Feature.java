@@ -240,6 +240,16 @@ public enum Feature {
     /// The numbers of partitions in the checkpoint of a sink. An older node could not read it.
     SINK_PARTITIONS(15),
 
+    /// Keys of SQL that are shortened by a hash. An older node would read them in a wrong order.
+    LONG_INDEX_KEYS(15),
+
+    /// Definitions of SQL that call `pg_stat_get_live_tuples` and the other functions of release
+    /// 0.5.
+    STATISTICS_FUNCTIONS(15),
+
+    /// Drafts of SQL databases with several keyspaces. An older node would not remove them all.
+    DATABASE_TEMPLATES(15),
+
     /// A replica whose state is damaged asks its peers for theirs. An older node would not answer.
     STATE_FETCHES(15);
 

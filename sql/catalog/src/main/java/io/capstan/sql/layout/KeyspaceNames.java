@@ -19,7 +19,7 @@ public final class KeyspaceNames {
     private static final String DIRECTORY = ".directory_";
     private static final Pattern DATABASE_NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
 
-    private static final Pattern DRAFT = Pattern.compile("sql\\.\\.draft_(\\d{1,18})_\\w+");
+    private static final Pattern DRAFT = Pattern.compile("sql\\.\\.draft_(\\d{1,18})_[\\w.]+");
 
     private KeyspaceNames() {}
 

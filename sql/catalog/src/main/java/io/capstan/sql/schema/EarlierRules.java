@@ -28,6 +28,12 @@ public final class EarlierRules {
                 .orElseGet(() -> hasContent(catalog));
     }
 
+    /// For a catalog that may be the edited one of its database's first transaction, at cluster
+    /// version 15.
+    public static boolean areOnOnceCommitted(SqlCatalog catalog) {
+        return (catalog.version() != 0 || hasSetting(catalog)) && areOn(catalog);
+    }
+
     public static boolean hasSetting(SqlCatalog catalog) {
         return catalog.entry(OID).isPresent();
     }

@@ -76,14 +76,14 @@ public final class NewFormats {
                                                         catalog)));
     }
 
-    /// A built-in function of release 0.4 that the entry calls, and did not call before.
-    public static Optional<String> newlyCalledLaterFunction(
+    /// The later built-in functions that the entry calls, and did not call before.
+    public static SortedSet<String> newlyCalledLaterFunctions(
             CatalogEntry entry, SqlCatalog catalog) {
         SortedSet<String> names = laterFunctions(entry, catalog);
         if (!names.isEmpty())
             catalog.entry(entry.oid())
                     .ifPresent(old -> names.removeAll(laterFunctions(old, catalog)));
-        return names.stream().findFirst();
+        return names;
     }
 
     private static SortedSet<String> laterFunctions(CatalogEntry entry, SqlCatalog catalog) {

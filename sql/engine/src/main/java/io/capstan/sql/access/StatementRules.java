@@ -39,7 +39,10 @@ final class StatementRules {
             case Ddl.CreateView create -> create(create.name());
             case Ddl.CreateSequence create -> create(create.name());
             case Ddl.CreateSchema create -> createSchema(create.name());
-            case Ddl.CreateDatabase create -> createDatabase(create.name(), "create");
+            case Ddl.CreateDatabase create -> {
+                createDatabase(create.name(), "create");
+                create.template().ifPresent(this::ownDatabase);
+            }
             case Ddl.CreateIndex create -> own(Ddl.ObjectKind.TABLE, create.table());
             case Ddl.AlterTable alter -> {
                 own(Ddl.ObjectKind.TABLE, alter.name());

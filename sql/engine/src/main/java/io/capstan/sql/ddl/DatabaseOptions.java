@@ -6,16 +6,17 @@ import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.syntax.Option;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// The options of CREATE DATABASE. Besides the owner and the locale, those that ask for what every
-/// database has anyway are accepted.
+/// The options of CREATE DATABASE. Besides the owner, the locale and the template, those that ask
+/// for what every database has anyway are accepted.
 final class DatabaseOptions {
     private static final Pattern USUAL =
             Pattern.compile(
-                    "encoding=(utf-?8|unicode)|template=template[01]|locale_provider=(libc|icu|builtin)"
-                            + "|(owner|locale|lc_collate|lc_ctype|icu_locale|collation_version)=.*|builtin_locale=c(\\.utf-?8)?"
+                    "encoding=(utf-?8|unicode)|locale_provider=(libc|icu|builtin)"
+                            + "|(owner|template|locale|lc_collate|lc_ctype|icu_locale|collation_version)=.*|builtin_locale=c(\\.utf-?8)?"
                             + "|tablespace=pg_default|strategy=(wal_log|file_copy)"
                             + "|connection_limit=-1|allow_connections=(true|on)"
                             + "|is_template=(false|off)",
@@ -57,5 +58,18 @@ final class DatabaseOptions {
                 values.getOrDefault(
                         "lc_ctype", values.getOrDefault("locale", usual.characterLocale())),
                 icu);
+    }
+
+    /// The keys of a template are in the order of its locale.
+    static void requireLocale(List<Option> options, DatabaseLocale ofTemplate) {
+        if (options.stream()
+                        .anyMatch(option ->
+                                option.name().matches("(icu_|builtin_)?locale|lc_collate")
+                                        && option.value() != null)
+                && !Objects.equals(locale(options).collation(), ofTemplate.collation()))
+            throw new SqlException(
+                            SqlState.INVALID_PARAMETER_VALUE,
+                            "the new locale is incompatible with that of the template database")
+                    .withHint("Leave the locale out, or use template0 as the template.");
     }
 }

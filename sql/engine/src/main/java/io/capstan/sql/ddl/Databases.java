@@ -1,23 +1,36 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.core.format.Feature;
+import io.capstan.core.locality.Placement;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.DatabaseLocale;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.DatabaseAccess;
 import io.capstan.sql.table.transaction.DatabaseCreation;
 import io.capstan.sql.table.transaction.DatabaseRename;
+import io.capstan.sql.table.transaction.DatabaseTemplate;
 import io.capstan.sql.table.transaction.StoredLocale;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// CREATE, DROP and ALTER DATABASE ... RENAME. They change keyspaces, so no rollback undoes them.
 record Databases(SchemaEdit edit) {
+    /// After this time the cleaner takes a copy of a template for abandoned, and its statement
+    /// fails.
+    private static final Duration MAX_COPY_TIME = Duration.ofHours(6);
+
     void create(Ddl.CreateDatabase create) {
         String name = create.name();
         DatabaseOptions.check(create.options());
@@ -25,22 +38,86 @@ record Databases(SchemaEdit edit) {
         requireValid(name);
         if (exists(name)) throw DatabaseRename.duplicate(name);
         DatabaseLocale locale = DatabaseOptions.locale(create.options());
+        Optional<String> template = create.template();
+        if (template.isPresent()) {
+            copy(template.get(), create, owner);
+            return;
+        }
         boolean hasLanguage = locale.collation() != null;
         if (hasLanguage)
             edit.database().store().require(Feature.DATABASE_LOCALES, "a database with a locale");
-        if (!hasLanguage && owner.isEmpty()) {
-            Database.create(edit.database().store(), name);
-            return;
-        }
+        if (!hasLanguage && owner.isEmpty())
+            DatabaseCreation.runWithoutDraft(edit.database().store(), name);
+        else
+            createFromDraft(
+                    name,
+                    owner,
+                    Duration.ZERO,
+                    draft -> {
+                        if (hasLanguage) StoredLocale.write(draft, locale);
+                    });
+    }
+
+    private void createFromDraft(
+            String name, Optional<AccessList> owner, Duration extraTime, Consumer<Database> fill) {
         DatabaseCreation.run(
                 edit.database(),
                 name,
                 edit.context().functions().randomLong(),
+                extraTime,
                 draft -> {
-                    if (hasLanguage) StoredLocale.write(draft, locale);
+                    fill.accept(draft);
                     owner.ifPresent(list ->
                             new DatabaseAccess(draft.name()).changeSeparately(draft, _ -> list));
                 });
+    }
+
+    private void copy(String source, Ddl.CreateDatabase create, Optional<AccessList> owner) {
+        if (!exists(source))
+            throw SqlErrors.of(
+                    SqlState.INVALID_CATALOG_NAME,
+                    "template database \"%s\" does not exist",
+                    source);
+        KvDatabase store = edit.database().store();
+        store.require(Feature.DATABASE_TEMPLATES, "CREATE DATABASE with a template");
+        if (KeyspaceNames.BUILT_IN_DATABASES.contains(source)) Database.create(store, source);
+        try (var template = new DatabaseTemplate(edit.database(), source)) {
+            SqlCatalog catalog = template.readCatalog();
+            catalog.tables().forEach(Databases::requireCopyable);
+            DatabaseOptions.requireLocale(create.options(), DatabaseLocale.of(catalog));
+            createFromDraft(
+                    create.name(),
+                    owner,
+                    MAX_COPY_TIME,
+                    draft -> {
+                        createKeyspaces(source, catalog, draft);
+                        template.copyTo(draft, create.name());
+                    });
+        }
+    }
+
+    private static void requireCopyable(TableDefinition table) {
+        if (table.storage().keyspace().transactional() && !table.storage().isDirectory()) return;
+        throw SqlException.unsupported("a template with table \"" + table.name() + '"')
+                .withDetail(
+                        "A snapshot includes neither tables without transactions nor the entries of a directory.")
+                .withHint("Restore a backup of the database under the new name instead.");
+    }
+
+    private void createKeyspaces(String source, SqlCatalog catalog, Database draft) {
+        KvDatabase store = draft.store();
+        Placement ofDatabase = store.shards().placement(KeyspaceNames.ofDatabase(source));
+        if (!ofDatabase.isNone()) store.shards().place(draft.keyspace(), ofDatabase.options());
+        Set<String> created = new TreeSet<>(List.of(""));
+        for (TableDefinition table : catalog.tables()) {
+            String keyspace = table.storage().keyspace().name();
+            if (created.add(KeyspaceNames.suffix(keyspace)))
+                store.createKeyspace(
+                        draft.keyspace() + KeyspaceNames.suffix(keyspace),
+                        TableOptions.of(table.storage().options()).stored(edit).options(),
+                        store.shards().placement(keyspace),
+                        Optional.empty());
+        }
     }
 
     void rename(String name, String newName) {

@@ -1,6 +1,5 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.table.transaction.ReadTables;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlErrors;
@@ -23,6 +22,7 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.transaction.ReadTables;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -91,7 +91,10 @@ record MaterializedViews(SchemaEdit edit) {
                                         "\"%s\" is not a materialized view",
                                         table.name()));
         edit.access().requireOwner(table);
-        if (refresh.concurrently()) { requireConcurrent(table, refresh); edit.change().keepReaders(table); }
+        if (refresh.concurrently()) {
+            requireConcurrent(table, refresh);
+            edit.change().keepReaders(table);
+        }
         edit.put(
                 MaterializedQuery.define(
                         edit.withNewStorage(table), definition, refresh.withData()));
@@ -107,7 +110,8 @@ record MaterializedViews(SchemaEdit edit) {
                 StatementBinder.forDefinitions(names.forView(view)).withPoliciesOf(names);
         QueryPlan query = binder.viewQuery(view);
         BoundStatement bound = binder.finish();
-        edit.context().transaction().readTables().lock(ReadTables.onlyRead(bound.needs())); edit.context().useRows(bound.relations());
+        edit.context().transaction().readTables().lock(ReadTables.onlyRead(bound.needs()));
+        edit.context().useRows(bound.relations());
         new TableCreation(edit)
                 .fill(
                         edit.table(table.oid()),

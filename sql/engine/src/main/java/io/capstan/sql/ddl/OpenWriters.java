@@ -1,10 +1,10 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.syntax.TableLockMode;
 import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.activity.SessionReport.Progress;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.syntax.TableLockMode;
 import io.capstan.sql.table.transaction.OnlineTable;
 import io.capstan.sql.table.write.CommandProgress;
 import java.util.LinkedHashMap;
@@ -75,7 +75,9 @@ final class OpenWriters {
         return isSameStatement
                 || waitedMillis < OnlineTable.UNCHECKED_WRITE_MILLIS
                 || other.work().writtenTableOids().contains(oid)
-                || other.tableLocks().stream().anyMatch(lock -> lock.oid() == oid && lock.mode() != TableLockMode.ACCESS_SHARE);
+                || other.tableLocks().stream()
+                        .anyMatch(lock ->
+                                lock.oid() == oid && lock.mode() != TableLockMode.ACCESS_SHARE);
     }
 
     /// Two of them would wait for each other.

@@ -116,7 +116,8 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
             new AvailableTables(edit).fill(table, storageIds);
             return;
         }
-        edit.change().excludeReaders(old); edit.change().excludeWriters(old);
+        edit.change().excludeReaders(old);
+        edit.change().excludeWriters(old);
         var builder = new TableBuilder(edit.context(), table);
         edit.asOwnerOf(
                 old,

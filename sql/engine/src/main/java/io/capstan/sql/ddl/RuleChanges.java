@@ -3,7 +3,16 @@ package io.capstan.sql.ddl;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.access.EarlierGrants;
 import io.capstan.sql.access.EditRules;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.ArrayComparison;
+import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Conditional;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.function.CurrentTextRules;
 import io.capstan.sql.function.LaterBuiltIns;
+import io.capstan.sql.plan.InvertedIndex;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.EarlierRules;
@@ -11,7 +20,12 @@ import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TypeDefinition;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.type.Collation;
+import io.capstan.sql.type.TypeKind;
+import java.util.stream.Stream;
 
 /// Records where the [EarlierRules] end.
 record RuleChanges(SchemaEdit edit) {
@@ -21,7 +35,44 @@ record RuleChanges(SchemaEdit edit) {
         edit.database().store().require(Feature.CURRENT_SQL_RULES, EarlierRules.SETTING);
         if (!isOn && edit.access().roles().policy().isPresent() && edit.access().hasEarlierRules())
             EarlierGrants.writtenOut(edit.access(), _ -> true).forEach(edit::putAccess);
+
+        if (isOn != EarlierRules.areOnOnceCommitted(edit.catalog()))
+            edit.catalog().tables().forEach(this::requireNoAffectedIndex);
         edit.putUnchecked(EarlierRules.setting(isOn));
+    }
+
+    private void requireNoAffectedIndex(TableDefinition table) {
+        var stored = (StoredTable) edit.context().names().relation(table);
+        Stream.concat(
+                        stored.computedIndexes().stream(),
+                        stored.invertedIndexes().stream().map(InvertedIndex::definition))
+                .filter(index ->
+                        isAffected(index.predicate())
+                                || index.keys().stream().anyMatch(this::isAffected))
+                .findFirst()
+                .ifPresent(index -> {
+                    throw SqlErrors.of(
+                                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                    "index \"%s\" holds results that %s changes",
+                                    index.index().name(),
+                                    EarlierRules.SETTING)
+                            .withHint(
+                                    "Drop the index, change the setting, and create the index again, all in one transaction.");
+                });
+    }
+
+    private boolean isAffected(Expression expression) {
+        Collation locale = edit.catalog().types().defaultCollation();
+        return Expressions.anyMatch(
+                expression,
+                node ->
+                        (node instanceof Call call
+                                        && CurrentTextRules.affect(call.function(), locale))
+                                || (node instanceof ArrayComparison list
+                                        && CurrentTextRules.affect(list.operator(), locale))
+                                || (node instanceof Conditional.Extreme
+                                        && locale != null
+                                        && node.type().kind() == TypeKind.JSONB));
     }
 
     /// Marks the objects to which the statement has given the name of a later built-in one.

@@ -156,7 +156,8 @@ final class StorageUpdate {
                                         known -> known.oid() == check.oid() && known.validated()));
     }
 
-    private void rewrite(TableDefinition old, TableDefinition table) { edit.change().excludeReaders(old);
+    private void rewrite(TableDefinition old, TableDefinition table) {
+        edit.change().excludeReaders(old);
         edit.change().excludeWriters(old);
         edit.put(table);
         RowCursor oldRows =

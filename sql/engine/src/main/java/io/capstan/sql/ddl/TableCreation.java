@@ -1,6 +1,5 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.table.transaction.ReadTables;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.VariableValues;
@@ -16,6 +15,7 @@ import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TableConstraint;
+import io.capstan.sql.table.transaction.ReadTables;
 import io.capstan.sql.table.write.TableBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,7 +70,8 @@ record TableCreation(SchemaEdit edit) {
         edit.put(table);
         new DirectoryTables(edit).update(edit.catalogOfStorage());
         if (!create.withData()) return OptionalLong.empty();
-        edit.context().transaction().readTables().lock(ReadTables.onlyRead(bound.needs())); edit.context().useRows(bound.relations());
+        edit.context().transaction().readTables().lock(ReadTables.onlyRead(bound.needs()));
+        edit.context().useRows(bound.relations());
         long rows =
                 fill(
                         edit.table(table.oid()),

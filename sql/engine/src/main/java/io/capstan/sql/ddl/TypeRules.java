@@ -4,6 +4,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CatalogTypes;
@@ -39,13 +40,13 @@ final class TypeRules {
         SqlCatalog catalog = edit.catalog();
         if (NewFormats.hasLaterTypes(entry, catalog))
             edit.database().store().require(Feature.LATER_TYPES, "a definition with this type");
-        if (!edit.database().store().isKnownToAllow(Feature.LATER_FUNCTIONS))
-            NewFormats.newlyCalledLaterFunction(entry, catalog)
-                    .ifPresent(name ->
+        if (!edit.database().store().isKnownToAllow(Feature.STATISTICS_FUNCTIONS))
+            NewFormats.newlyCalledLaterFunctions(entry, catalog)
+                    .forEach(name ->
                             edit.database()
                                     .store()
                                     .require(
-                                            Feature.LATER_FUNCTIONS,
+                                            LaterBuiltIns.featureOf(name),
                                             "a definition with the function " + name));
         if (entry instanceof TypeDefinition type) {
             if (catalog.relation(type.schemaOid(), type.name())

@@ -12,6 +12,7 @@ import io.capstan.sql.routine.ResultSet;
 import io.capstan.sql.routine.RoutineBody;
 import io.capstan.sql.routine.RoutineSession;
 import io.capstan.sql.routine.Specialization;
+import io.capstan.sql.routine.TriggerColumns;
 import io.capstan.sql.routine.Variable;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.type.ArrayValue;
@@ -116,6 +117,7 @@ public final class Program implements RoutineBody {
         triggerVariables.add(unit.declare("tg_relid", SqlType.OID));
         triggerVariables.add(unit.declare("tg_nargs", SqlType.INT4));
         triggerVariables.add(unit.declare("tg_argv", SqlType.TEXT.array()));
+        triggerVariables.add(unit.declare(TriggerColumns.SOURCE, SqlType.VOID));
     }
 
     @Override
@@ -181,7 +183,8 @@ public final class Program implements RoutineBody {
             trigger.schemaName(),
             (long) trigger.tableOid(),
             (long) trigger.arguments().size(),
-            argumentsOf(trigger)
+            argumentsOf(trigger),
+            firing.systemValues()
         };
         System.arraycopy(
                 values, 0, call.values(), triggerVariables.getFirst().slot(), values.length);

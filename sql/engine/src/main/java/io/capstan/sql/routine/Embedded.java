@@ -96,6 +96,8 @@ public abstract sealed class Embedded permits EmbeddedStatement, EmbeddedExpress
             Variable variable = reference.variable();
             SqlType type = frame.typeOf(variable);
             if (variable.isRecord()) assumptions.add(new Assumption(variable, type));
+            Optional<Expression> systemColumn = TriggerColumns.find(scope, reference, type);
+            if (systemColumn.isPresent()) return systemColumn.get();
             Expression value = new Parameter(variable.slot() + 1, type);
             for (String field : reference.fields())
                 value =

@@ -41,6 +41,7 @@ record ActivityFunctions(SessionContext context, int processId) {
     }
 
     private boolean send(boolean terminates) {
+        context.forbidRepetition();
         boolean isAdministrator = context.access().isSuperuser();
         var signal =
                 new Signal(

@@ -38,7 +38,7 @@ final class ConnectionFunctions {
             registry.volatileResult()
                     .scalar(
                             name + "() int8",
-                            call -> SessionFunctions.context(call).state().number(true));
+                            call -> SessionFunctions.context(call).state().ids().number());
             registry.volatileResult()
                     .scalar(name + "_if_assigned() int8", ConnectionFunctions::numberIfAssigned);
         }
@@ -47,7 +47,9 @@ final class ConnectionFunctions {
     private static @Nullable Long numberIfAssigned(Arguments call) {
         TransactionState state = SessionFunctions.context(call).state();
         SqlTransaction transaction = state.started();
-        return state.number(transaction != null && transaction.writesOrLocks());
+        return transaction != null && transaction.writesOrLocks()
+                ? Long.valueOf(state.ids().number())
+                : state.ids().numberIfAssigned();
     }
 
     private static SessionDirectory directory(Arguments call) {

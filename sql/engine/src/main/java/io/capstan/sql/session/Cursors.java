@@ -4,6 +4,7 @@ import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
@@ -41,6 +42,10 @@ final class Cursors {
     private final List<Detached> withEarlyWrites = new ArrayList<>();
 
     private final LongConsumer onRollback;
+
+    /// That of the running statement's WHERE CURRENT OF.
+    private @Nullable DeclaredCursor positioned;
+
     private long routineWrites;
     private @Nullable StatementResult running;
     private long lastSavepoint;
@@ -91,6 +96,17 @@ final class Cursors {
         if (routineWrites == writesBefore) return;
         withEarlyWrites.removeIf(earlier -> earlier.rows().wasReadCompletely());
         withEarlyWrites.add(new Detached(result, savepoint));
+    }
+
+    List<@Nullable Object> currentKey(String name, BaseTable table) {
+        positioned = find(name);
+        return positioned.currentKey(table);
+    }
+
+    void statementChanged(long rows, SessionContext context) {
+        DeclaredCursor cursor = positioned;
+        positioned = null;
+        if (cursor != null && rows == 0) cursor.requireRowNotMoved(context);
     }
 
     void noteRoutineWrite() {
@@ -146,6 +162,7 @@ final class Cursors {
 
     void rollbackTo(long savepoint) {
         onRollback.accept(savepoint);
+        positioned = null;
         withEarlyWrites.removeIf(result -> result.savepoint() >= savepoint);
         if (running != null) running.discardRest(Cursors::ended);
         running = null;

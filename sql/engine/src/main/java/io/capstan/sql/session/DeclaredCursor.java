@@ -7,6 +7,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.CursorOptions;
 import io.capstan.sql.syntax.FetchDirection;
@@ -46,6 +47,7 @@ final class DeclaredCursor {
     private boolean hasFreedKey;
 
     private boolean mayHaveFetchedFreedKey;
+    private boolean hasMovedRow;
 
     /// @param query the one that gives the rows, if WHERE CURRENT OF may use the cursor
     DeclaredCursor(
@@ -212,24 +214,60 @@ final class DeclaredCursor {
         return currentKeys;
     }
 
-    /// `own` is the `xmin` that its transaction writes; null while rows have none.
-    void requireFetchedRow(@Nullable Object version, @Nullable Long own) {
+    void requireFetchedRow(@Nullable Object version, boolean isOwnWrite) {
         if (query == null
                 || !query.hasVersion()
                 || current == null
-                || own == null
                 || Objects.equals(version, current[current.length - 1])) return;
-        if (own.equals(version) && !mayHaveFetchedFreedKey) return;
-        throw SqlErrors.of(
-                        own.equals(version)
+        if (isOwnWrite && !mayHaveFetchedFreedKey) return;
+        throw changed(isOwnWrite);
+    }
+
+    private SqlException changed(boolean byOwnTransaction) {
+        return SqlErrors.of(
+                        byOwnTransaction
                                 ? SqlState.FEATURE_NOT_SUPPORTED
                                 : SqlState.SERIALIZATION_FAILURE,
-                        "the row of cursor \"%s\" has changed, and another may have its key now",
+                        "the row of cursor \"%s\" has changed, and its primary key may no longer find it",
                         description.name())
                 .withHint("Declare the cursor FOR UPDATE.");
     }
 
+    /// WHERE CURRENT OF has changed nothing. PostgreSQL would have followed the row to a new key.
+    void requireRowNotMoved(SessionContext context) {
+        if (query == null
+                || !query.hasVersion()
+                || currentKeys().isEmpty()
+                || !(query.tables().getFirst() instanceof StoredTable table)) return;
+        Object[] key = currentKeys().getFirst().key().stream().filter(Objects::nonNull).toArray();
+        if (key.length == 0
+                || (mayHaveFetchedFreedKey && !hasMovedRow)
+                || !table.reader(context).keysCanChange()
+                || table.reader(context).lock(List.<Object[]>of(key), RowLock.FOR_WRITE).getFirst()
+                        != null) return;
+        if (hasMovedRow
+                || table.hasDescendants()
+                || context.transaction()
+                        .rowLocks()
+                        .mayEverHaveMoved(table.definition(), table.format().key(key)))
+            throw changed(hasMovedRow);
+    }
+
     void rowChanged(StoredTable table, RowChange change, long savepoint) {
+        @Nullable Object[] after = change.after();
+        if (query != null
+                && query.hasVersion()
+                && !hasMovedRow
+                && (query.tables().getFirst().hasDescendants()
+                        || query.tables().getFirst().oid() == table.oid()))
+            hasMovedRow =
+                    change.movedAs() != null
+                            || (after != null
+                                    && !table.keyOf(after)
+                                            .equals(
+                                                    table.keyOf(
+                                                            Objects.requireNonNull(
+                                                                    change.before()))));
         if (query != null && query.hasVersion() && !hasFreedKey && !outlastedTransaction)
             hasFreedKey =
                     (current == null

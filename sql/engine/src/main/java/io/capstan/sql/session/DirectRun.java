@@ -80,7 +80,9 @@ final class DirectRun {
     }
 
     private @Nullable KvDirectRead findAndSend() {
-        if (!context.names().equals(plannedFor) || plan.isOutdated()) return null;
+        if (!context.names().equals(plannedFor)
+                || context.database().temporary().hasLostAny()
+                || plan.isOutdated()) return null;
         RowPlan fitting = plans.find(parameters);
         if (fitting == null
                 || (!fitting.equals(plan) && (!fitting.isReplayable() || fitting.isOutdated())))

@@ -49,6 +49,13 @@ public final class Engine {
     private final long startMicros;
     private final SequenceBlocks blocks;
     private final CatalogCache catalogs = new CatalogCache();
+
+    /// The cleaner looks for rows without a garbage record after the node's start, and then at most
+    /// daily.
+    private static final long SEARCH_INTERVAL_MICROS = 86_400_000_000L;
+
+    private volatile long nextSearchMicros;
+
     private final StoredRoles storedRoles = new StoredRoles();
     private final StatisticsCache statistics = new StatisticsCache();
     private final AutoAnalyzer analyzer = new AutoAnalyzer(statistics);
@@ -157,11 +164,13 @@ public final class Engine {
     /// whether all is removed.
     public boolean removeUnusedStorage(KvDatabase store, WaitLimit limit) {
         DatabaseCreation.dropAbandonedDrafts(store, environment.unixMicros());
+        boolean searches = environment.unixMicros() >= nextSearchMicros;
         boolean finished = true;
         for (Database database : databases(store, limit)) {
-            finished &= new StorageCleaner(database, environment.minRowsToClear()).run();
+            finished &= new StorageCleaner(database, environment.minRowsToClear()).run(searches);
             if (database.hasAvailableTables()) finished &= new IndexFilling(database).run();
         }
+        if (searches) nextSearchMicros = environment.unixMicros() + SEARCH_INTERVAL_MICROS;
         return finished;
     }
 

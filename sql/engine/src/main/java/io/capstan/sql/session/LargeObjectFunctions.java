@@ -109,6 +109,7 @@ record LargeObjectFunctions(Arguments call, SessionContext context, LargeObjects
     private Bytes get(long offset, int count) {
         LargeObject object = objects.get(call.int8(0));
         require(object, SqlPrivilege.SELECT);
+        context.view().requireUnchangedLargeObject(object.oid());
         if (count < 0) throw invalid("requested length cannot be negative");
         return read(object, OptionalLong.empty(), requirePosition(offset), count);
     }
@@ -170,10 +171,12 @@ record LargeObjectFunctions(Arguments call, SessionContext context, LargeObjects
     }
 
     private void write(LargeObject object, long position, Bytes data) {
+        context.view().changesLargeObject(object.oid());
         if (!data.isEmpty()) objects.write(object, position, data, context.newRowId());
     }
 
     private long truncate() {
+        context.view().changesLargeObject(descriptor().opened().oid());
         objects.truncate(lockOpened(), requirePosition(call.int8(1)), context.newRowId());
         return 0;
     }

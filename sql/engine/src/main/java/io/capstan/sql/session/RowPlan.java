@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.table.transaction.ReadTables;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
@@ -10,6 +9,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.ExecutionStatistics;
 import io.capstan.sql.plan.Assumptions;
+import io.capstan.sql.plan.LateOutputs;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
@@ -22,12 +22,14 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.ReadTables;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The plan of a query, INSERT, UPDATE or DELETE.
@@ -46,7 +48,8 @@ final class RowPlan implements Plan {
     private final SessionContext context;
     private final Body body;
     private final BoundStatement bound;
-    private final boolean isReplayable; private @Nullable List<Integer> readOids;
+    private final boolean isReplayable;
+    private @Nullable List<Integer> readOids;
     private @Nullable List<TableDefinition> tables;
     private @Nullable PlanVariants variants;
     private final Optional<List<ResultColumn>> columns;
@@ -245,6 +248,24 @@ final class RowPlan implements Plan {
         return result;
     }
 
+    /// Rows that lack their [LateOutputs], and what adds these to one.
+    record Unfinished(StatementResult rows, UnaryOperator<@Nullable Object[]> finisher) {}
+
+    /// Empty, having done nothing, if the query has no such outputs.
+    Optional<Unfinished> runWithoutLateOutputs(@Nullable Object[] parameters) {
+        if (!callsHaveEffects()
+                || bound.modifies()
+                || canLockAsFetched()
+                || !(body instanceof Reading(QueryPlan plan))) return Optional.empty();
+        return LateOutputs.of(plan)
+                .map(late -> {
+                    Execution execution = start(parameters.clone());
+                    return new Unfinished(
+                            query(late.early(), late.early().open(execution), execution, SOME_ROWS),
+                            row -> late.finish(row, execution.inPresentStatement()));
+                });
+    }
+
     boolean callsHaveEffects() {
         return callsVolatileRoutines() || bound.called().unbatchable();
     }
@@ -282,7 +303,10 @@ final class RowPlan implements Plan {
         if (!onlyReads()) context.transaction().levels().beginWrite(tables(), callsRoutines());
         context.transaction().local().announce(callsRoutines());
         for (TableDefinition table : tables()) context.transaction().announce(table);
-        if (readOids == null) readOids = ReadTables.onlyRead(bound.needs()); context.transaction().readTables().lock(readOids); if (bound.locksRows() && context.state().isInBlock()) requireLockableTables();
+        if (context.database().temporary().hasLostAny()) requireNoLostObject();
+        if (readOids == null) readOids = ReadTables.onlyRead(bound.needs());
+        context.transaction().readTables().lock(readOids);
+        if (bound.locksRows() && context.state().isInBlock()) requireLockableTables();
         if (!onlyReads()) context.allowStaging();
         if (othersMayWrite) {
             context.view().freeze(context.memory());
@@ -291,6 +315,13 @@ final class RowPlan implements Plan {
         }
         context.useRows(bound.relations());
         return bound.start(context, parameters);
+    }
+
+    private void requireNoLostObject() {
+        context.deadline().requireThread();
+        context.transaction().verifyCatalog();
+        for (Need need : bound.needs())
+            context.database().temporary().requireNoneLostFor(need.relation());
     }
 
     /// Lets the transaction choose where it verifies the catalog for a description of the
@@ -393,6 +424,7 @@ final class RowPlan implements Plan {
                 bound.modifies()
                         ? context.writes().asPart(() -> plan.execute(execution))
                         : plan.execute(execution);
+        context.state().cursors().statementChanged(affected.count(), context);
         bound.modifications().runLate(execution);
         context.writes().finish();
         context.transaction().verifier().verifyWrittenTables(affected.count() > 0);

@@ -14,7 +14,7 @@ import io.capstan.sql.table.write.DeferredChecks;
 /// | notices | stay | are not sent twice |
 ///
 /// Whatever else a statement changes must call [SessionContext#forbidRepetition]: a cursor's
-/// position, a prepared statement, `setval`, an unlock, a commit, data from the client.
+/// position, a prepared statement, `setval`, an unlock, a signal, a commit, data from the client.
 final class SessionCheckpoint {
     private final SessionContext context;
     private final Settings.Snapshot settings;

@@ -408,6 +408,20 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         view = enclosing.view();
     }
 
+    /// Computes values of a row that a cursor gives now. The cursor has moved, so nothing is
+    /// repeated.
+    <T> T asPartOfFetch(Supplier<T> work) {
+        if (!routines().isRunning()) {
+            state.cursors().detachRunning(memoryLimitBytes());
+            var _ = transaction().beginStatement(true);
+            beginAttempt(false);
+            transaction().allowRestart(false);
+            catalogVerifiedForRoutines = true;
+        }
+        repeatable = false;
+        return work.get();
+    }
+
     boolean isRepeatable() {
         return repeatable;
     }
@@ -477,9 +491,10 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public RowStore rowsToRead(TableDefinition table) {
         if (direct != null) return direct.rows;
-// A plan locks only the tables that it names, since it may read few of their partitions.
-if (!table.traits().parentOids().isEmpty()) transaction().readTables().lock(List.of(table.oid()));
-return view.reader(table, transaction().rows(table));
+        // A plan locks only the tables that it names, since it may read few of their partitions.
+        if (!table.traits().parentOids().isEmpty())
+            transaction().readTables().lock(List.of(table.oid()));
+        return view.reader(table, transaction().rows(table));
     }
 
     /// Lets that run stand in for a transaction. Null ends that.
@@ -578,8 +593,8 @@ return view.reader(table, transaction().rows(table));
     }
 
     @Override
-    public @Nullable Long rowVersion() {
-        return state.rowVersion();
+    public @Nullable Long rowVersion(TableDefinition table) {
+        return state.ids().rowVersionFor(table.oid());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.api.OpenSessionRequest;
@@ -17,6 +19,7 @@ import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.RoutineCalls;
 import io.capstan.sql.function.SeededRandom;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.partition.PartitionKeys;
 import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.plan.OutputColumn;
@@ -280,6 +283,12 @@ final class SessionValues
     }
 
     @Override
+    public Bytes contentOf(LargeObject object) {
+        context.view().requireUnchangedLargeObject(object.oid());
+        return largeObjects().read(object, 0, object.length());
+    }
+
+    @Override
     public List<String> databases() {
         Set<String> names = new TreeSet<>(KeyspaceNames.BUILT_IN_DATABASES);
         names.addAll(KeyspaceNames.databases(context.database().store().keyspacesAtHand()));
@@ -348,12 +357,16 @@ final class SessionValues
 
     @Override
     public void requireFetchedRow(String cursor, @Nullable Object version) {
-        context.state().cursors().find(cursor).requireFetchedRow(version, context.rowVersion());
+        if (context.database().store().isKnownToAllow(Feature.ROW_VERSIONS))
+            context.state()
+                    .cursors()
+                    .find(cursor)
+                    .requireFetchedRow(version, context.state().ids().isOwn(version));
     }
 
     @Override
     public List<@Nullable Object> currentKey(String cursor, BaseTable table) {
-        return context.state().cursors().find(cursor).currentKey(table);
+        return context.state().cursors().currentKey(cursor, table);
     }
 
     @Override

@@ -130,7 +130,7 @@ final class SplitCommand implements Plan {
     private Bytes key(@Nullable Object[] row) {
         if (Arrays.asList(row).contains(RowMarkers.DEFAULT))
             throw new SqlException(SqlState.SYNTAX_ERROR, "DEFAULT is not allowed in this context");
-        Bytes key = target.hasOwnRange() ? format.key(row) : keyOfKeyValueTable(row);
+        Bytes key = target.hasOwnRange() ? format.wholeKey(row) : keyOfKeyValueTable(row);
         if (target.partitions().isPresent()) key = partitionStart(key, row.length);
         if (key.length() > RequestLimits.MAX_KEY_BYTES)
             throw SqlErrors.of(

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The rows and the command tag of a statement. A query computes its rows while they are read.
@@ -36,6 +37,7 @@ final class StatementResult {
     private @Nullable RuntimeException failure;
     private LockedRows lockedRows = LockedRows.NONE;
     private @Nullable StatementMemory memory;
+    private @Nullable UnaryOperator<@Nullable Object[]> finisher;
     private long bufferedBytes;
     private long rowCount;
     private boolean locksAsFetched;
@@ -77,7 +79,17 @@ final class StatementResult {
         return result;
     }
 
+    /// The function gets each row when that is read.
+    void finishRowsWith(UnaryOperator<@Nullable Object[]> function) {
+        finisher = function;
+    }
+
     @Nullable Object @Nullable [] next() {
+        @Nullable Object[] row = take();
+        return row == null || finisher == null ? row : finisher.apply(row);
+    }
+
+    private @Nullable Object @Nullable [] take() {
         while (!buffered.isEmpty() && lockedRows.nextIsChanged()) {
             bufferedBytes -= sizeBytes(buffered.removeFirst());
             rowCount--;

@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.access.RoleCommit;
 import io.capstan.sql.api.TransactionStatus;
@@ -16,8 +15,8 @@ import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.Savepoint;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.TableLocks;
+import io.capstan.sql.table.transaction.TransactionIds;
 import io.capstan.sql.table.write.DeferredChecks;
-import io.capstan.sql.type.RowVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,6 +39,7 @@ final class TransactionState {
     private final StatementDeadline deadline;
     private final AdvisoryLocks advisoryLocks;
     private final TableLocks tableLocks;
+    private final TransactionIds ids;
     private final List<NamedSavepoint> savepoints = new ArrayList<>();
     private final Cursors cursors;
     private final PastReads pastReads = new PastReads();
@@ -51,10 +51,8 @@ final class TransactionState {
     private DeferredChecks deferredChecks = new DeferredChecks();
     private @Nullable SqlTransaction started;
     private @Nullable Long startMicros;
-    private @Nullable Long number;
+
     private boolean revokes;
-    private @Nullable Long rowVersion;
-    private long writingTransactions;
 
     TransactionState(
             Database database,
@@ -76,6 +74,7 @@ final class TransactionState {
         roles.roles().numberWith(cursors::lastSavepoint);
         this.advisoryLocks = advisoryLocks;
         this.tableLocks = new TableLocks(database, advisoryLocks.token());
+        this.ids = new TransactionIds(database, advisoryLocks.token());
         this.database = database;
         this.statistics = statistics;
         this.settings = settings;
@@ -131,16 +130,8 @@ final class TransactionState {
         return startMicros;
     }
 
-    /// The value of `txid_current()`. A transaction gets it when it first `asks`.
-    @Nullable Long number(boolean asks) {
-        if (number == null && asks) number = database.newTransactionNumber();
-        return number;
-    }
-
-    @Nullable Long rowVersion() {
-        if (rowVersion == null && database.store().isKnownToAllow(Feature.ROW_VERSIONS))
-            rowVersion = RowVersions.of(advisoryLocks.token(), ++writingTransactions);
-        return rowVersion;
+    TransactionIds ids() {
+        return ids;
     }
 
     void requireNotFailed() {
@@ -361,8 +352,7 @@ final class TransactionState {
                             1);
         status = TransactionStatus.IDLE;
         startMicros = null;
-        rowVersion = null;
-        number = null;
+        ids.endTransaction();
         revokes = false;
         deferredChecks.close();
         deferredChecks = new DeferredChecks();

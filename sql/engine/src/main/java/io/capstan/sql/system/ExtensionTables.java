@@ -6,6 +6,7 @@ import static io.capstan.sql.type.SqlType.NAME;
 import static io.capstan.sql.type.SqlType.OID;
 import static io.capstan.sql.type.SqlType.TEXT;
 
+import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.schema.Extension;
 import io.capstan.sql.schema.InstalledExtension;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The tables of `pg_catalog` about extensions.
 final class ExtensionTables {
@@ -27,6 +29,35 @@ final class ExtensionTables {
 
     static List<SystemTable<?>> all() {
         return List.of(pgExtension(), pgAvailableExtensions(), pgAvailableExtensionVersions());
+    }
+
+    static void register(FunctionRegistry registry) {
+        registry.setReturning(
+                "pg_available_extensions() (name name, default_version text, comment text)",
+                a ->
+                        Stream.of(Extension.values())
+                                .map(each ->
+                                        a.record(each.sqlName(), each.version(), each.comment()))
+                                .iterator());
+        registry.setReturning(
+                "pg_available_extension_versions() (name name, version text, superuser bool, trusted bool, relocatable bool, schema name, requires name[], comment text)",
+                a ->
+                        Stream.of(Extension.values())
+                                .map(each ->
+                                        a.record(
+                                                each.sqlName(),
+                                                each.version(),
+                                                true,
+                                                true,
+                                                each != Extension.PLPGSQL,
+                                                fixedSchema(each),
+                                                null,
+                                                each.comment()))
+                                .iterator());
+    }
+
+    private static @Nullable String fixedSchema(Extension extension) {
+        return extension == Extension.PLPGSQL ? CatalogObjects.PG_CATALOG.name() : null;
     }
 
     /// The comments that a new database of PostgreSQL has. `pg_dump` would record their absence.
@@ -105,10 +136,7 @@ final class ExtensionTables {
                 .lookup("installed", BOOL, ExtensionTables::isInstalled)
                 .flags(true, "superuser", "trusted")
                 .column("relocatable", BOOL, row -> row != Extension.PLPGSQL)
-                .column(
-                        "schema",
-                        NAME,
-                        row -> row == Extension.PLPGSQL ? CatalogObjects.PG_CATALOG.name() : null)
+                .column("schema", NAME, ExtensionTables::fixedSchema)
                 .nulls(NAME.array(), "requires")
                 .column("comment", TEXT, Extension::comment)
                 .build();

@@ -86,7 +86,7 @@ final class LargeObjectTables {
                 all.stream().mapToLong(object -> ROW_HEAP_BYTES + 2L * object.length()).sum());
         List<Page> pages = new ArrayList<>();
         for (LargeObject object : all) {
-            Bytes data = session.largeObjects().read(object, 0, object.length());
+            Bytes data = session.contentOf(object);
             for (int from = 0; from < data.length(); from += PAGE_BYTES)
                 pages.add(
                         new Page(

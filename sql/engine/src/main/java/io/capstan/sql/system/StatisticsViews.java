@@ -6,6 +6,7 @@ import static io.capstan.sql.type.SqlType.NAME;
 import static io.capstan.sql.type.SqlType.OID;
 import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 
+import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.type.SqlType;
@@ -48,6 +49,64 @@ final class StatisticsViews {
                 indexReads("pg_statio_user_indexes", 12_205));
     }
 
+    /// The functions behind the columns of `pg_stat_all_tables`. Editors compute with the numbers
+    /// of rows, so these are never NULL.
+    static void register(FunctionRegistry registry) {
+        ofTable(registry, "live_tuples(oid) int8", 0L, counted(StatisticsViews::liveRows));
+        ofTable(
+                registry,
+                "mod_since_analyze(oid) int8",
+                0L,
+                counted(StatisticsSummary::changedRows));
+        ofTable(
+                registry,
+                "analyze_count(oid) int8",
+                0L,
+                summarized(all -> all.manual().count()));
+        ofTable(
+                registry,
+                "autoanalyze_count(oid) int8",
+                0L,
+                summarized(all -> all.automatic().count()));
+        ofTable(
+                registry,
+                "last_analyze_time(oid) timestamptz",
+                null,
+                summarized(all -> lastTime(all.manual())));
+        ofTable(
+                registry,
+                "last_autoanalyze_time(oid) timestamptz",
+                null,
+                summarized(all -> lastTime(all.automatic())));
+        registry.scalar("pg_stat_get_dead_tuples(oid) int8", _ -> 0L);
+        registry.forTypes("numscans", "tuples_inserted", "tuples_updated", "tuples_deleted")
+                .scalar("pg_stat_get_T(oid) int8", _ -> null);
+        registry.forTypes("vacuum", "autovacuum")
+                .scalar("pg_stat_get_last_T_time(oid) timestamptz", _ -> null);
+    }
+
+    private static void ofTable(
+            FunctionRegistry registry,
+            String signature,
+            @Nullable Object ifUnknown,
+            BiFunction<CatalogObjects, RelationInfo.Table, @Nullable Object> figure) {
+        registry.scalar(
+                "pg_stat_get_" + signature,
+                a -> {
+                    CatalogObjects objects = CatalogObjects.of(a.context());
+                    Object found =
+                            objects.relation(a.int8(0)).orElse(null)
+                                            instanceof RelationInfo.Table table
+                                    ? figure.apply(objects, table)
+                                    : null;
+                    return found == null ? ifUnknown : found;
+                });
+    }
+
+    private static long liveRows(StatisticsSummary now) {
+        return Math.max(0, now.rows() + now.addedRows());
+    }
+
     private static SystemTable.Builder<RelationInfo.Table> tableChanges(String name, int oid) {
         return tables(name, oid)
                 .nulls(INT8, "seq_scan", "seq_tup_read", "idx_scan", "idx_tup_fetch")
@@ -56,10 +115,7 @@ final class StatisticsViews {
 
     private static SystemTable<?> tableUse(String name, int oid) {
         return tableChanges(name, oid)
-                .lookup(
-                        "n_live_tup",
-                        INT8,
-                        counted(now -> Math.max(0, now.rows() + now.addedRows())))
+                .lookup("n_live_tup", INT8, counted(StatisticsViews::liveRows))
                 .nulls(INT8, "n_dead_tup")
                 .lookup("n_mod_since_analyze", INT8, counted(StatisticsSummary::changedRows))
                 .nulls(INT8, "n_ins_since_vacuum")

@@ -38,6 +38,8 @@ public final class SystemFunctions {
         ServerFunctions.register(registry.stable());
         StandardFunctions.register(registry);
         MonitorViews.register(registry);
+        StatisticsViews.register(registry.stable());
+        ExtensionTables.register(registry.stable());
         SizeFunctions.register(registry.stable());
         InspectionFunctions.register(registry.stable());
         StatementViews.register(registry);

@@ -1,10 +1,12 @@
 package io.capstan.sql.system;
 
+import io.capstan.core.Bytes;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.relation.ColumnStatistics;
@@ -117,6 +119,8 @@ public interface SystemSession extends TypeContext {
     KvDatabase store();
 
     LargeObjects largeObjects();
+
+    Bytes contentOf(LargeObject object);
 
     /// The type that this name means in the signature of a routine.
     DeclaredType declaredType(TypeName name);

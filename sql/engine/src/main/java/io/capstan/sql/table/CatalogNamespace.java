@@ -1,5 +1,6 @@
 package io.capstan.sql.table;
 
+import io.capstan.core.format.Feature;
 import io.capstan.sql.builtin.ExtensionMembers;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -209,10 +210,16 @@ public final class CatalogNamespace implements Namespace {
         return functions;
     }
 
+    private boolean hasCurrentTextRules() {
+        return !EarlierRules.areOnOnceCommitted(catalog)
+                && (EarlierRules.hasSetting(catalog)
+                        || store().isKnownToAllow(Feature.CURRENT_SQL_RULES));
+    }
+
     FunctionCatalog functionsAmong(VisibleObjects objects) {
         return new CatalogOperators(allRoutines())
                 .added(objects)
-                .withDefault(catalog.types().defaultCollation());
+                .forDatabase(catalog.types().defaultCollation(), hasCurrentTextRules());
     }
 
     @Override
@@ -467,8 +474,9 @@ public final class CatalogNamespace implements Namespace {
                                     new IndexNames(
                                             builtIns,
                                             builtIns.functions()
-                                                    .withDefault(
-                                                            catalog.types().defaultCollation())),
+                                                    .forDatabase(
+                                                            catalog.types().defaultCollation(),
+                                                            hasCurrentTextRules())),
                                     this)
                             .readThrough(past);
             case SequenceDefinition sequence -> new SequenceTable(schema, sequence);

@@ -2,6 +2,7 @@ package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
+import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.RowCursor;
@@ -30,6 +31,11 @@ record IndexEntries(StoredTable table, Index index) {
         for (int i = 0; i < types.size() && KeyDecoding.isExact(types.get(i)); i++) {
             if (!key.parts().get(i).isExpression()) columns.clear(key.parts().get(i).column());
         }
+    }
+
+    /// False if the entry may lack a part of its values.
+    static boolean isWhole(Bytes key, Bytes value) {
+        return !ShortenedKeys.isLong(key) && !ShortenedKeys.isLong(value);
     }
 
     RowCursor rows(List<KvPage.Entry> entries, BitSet columns) {

@@ -2,6 +2,7 @@ package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
@@ -50,13 +51,17 @@ public record KeyFormat(int storageId, List<IndexDefinition.Part> parts, List<Sq
 
     /// The key for these values, or the prefix of such keys if there are fewer values than parts.
     public Bytes key(@Nullable Object[] values) {
+        return ShortenedKeys.shorten(wholeKey(values));
+    }
+
+    public Bytes wholeKey(@Nullable Object[] values) {
         WireWriter out = new WireWriter(USUAL_KEY_BYTES).i32(storageId);
         for (int i = 0; i < values.length; i++) write(out, i, values[i]);
         return out.take();
     }
 
     Span span(IndexRange range) {
-        Bytes prefix = key(range.prefix().toArray());
+        Bytes prefix = wholeKey(range.prefix().toArray());
         if (range.lower() == null && range.upper() == null && !range.skipsNulls())
             return Span.ofPrefix(prefix);
         int part = range.prefix().size();

@@ -12,6 +12,7 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.type.LargeValue;
+import io.capstan.sql.type.RowVersions;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.Tids;
 import io.capstan.sql.type.ValueEncoding;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts between the keys of a table's rows and their [`ctid`][Tids]. A row keeps its
 /// **location** for as long as it keeps its primary key. The `ctid` that users see adds a hash of
-/// its values.
+/// its `xmin` and its values.
 public record RowLocations(StoredTable table) {
     /// Lets the planner find a row by its `ctid` as by a unique key.
     static final ComputedIndex INDEX =
@@ -71,7 +72,9 @@ public record RowLocations(StoredTable table) {
         if (!table.hasVersionedTids()) return location;
         long hash = 0;
         List<TableColumn> columns = table.definition().columns();
-        for (int i = 0; i < columns.size(); i++) {
+        if (table.hasRowVersions() && row[columns.size()] instanceof Long xmin)
+            hash = RowVersions.of(xmin, 0);
+        for (int i = 0; i < columns.size() && table.sharesAllColumns(); i++) {
             if (row[i] == null) continue;
             var out = new WireWriter().raw(Bytes.utf8(columns.get(i).name()));
             writeForHash(out, columns.get(i).type(), Objects.requireNonNull(row[i]));

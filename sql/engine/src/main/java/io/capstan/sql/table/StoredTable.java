@@ -427,6 +427,26 @@ public final class StoredTable
         return format.key(values);
     }
 
+    /// For a table with a primary key.
+    public Bytes wholeKeyOf(@Nullable Object[] row) {
+        return keyFormat(indexes.getFirst())
+                .wholeKey(Arrays.stream(keyPositions).mapToObj(i -> row[i]).toArray());
+    }
+
+    /// The row's key in an index without [ShortenedKeys]' hash. For a secondary one the primary key
+    /// follows.
+    Bytes wholeKeyIn(Index index, @Nullable Object[] row, TableContext context) {
+        Bytes primary = hasRowId() ? keyOf(row) : wholeKeyOf(row);
+        return index.primary()
+                ? primary
+                : context.wholeKeyIn(
+                                names == null ? context.names() : names,
+                                definition,
+                                index.name(),
+                                row)
+                        .concat(primary.slice(StorageKeys.PREFIX_BYTES, primary.length()));
+    }
+
     /// The key of the row that an index entry with this value points to.
     public Bytes rowKey(Bytes entryValue) {
         return StorageKeys.prefix(definition.storage().id()).concat(entryValue);
@@ -479,13 +499,25 @@ public final class StoredTable
                 .anyMatch(reference -> oids.contains(reference.key().parentIndexOid()));
     }
 
-    /// Whether a `ctid` changes with its row. A parent by inheritance lacks columns of its
-    /// children, so the two could not agree on one.
+    /// Whether a `ctid` changes with its row.
     boolean hasVersionedTids() {
-        if (definition.columns().size() == 1
-                && definition.primaryKey().isPresent()
-                && !definition.isPartition()
-                && !definition.isPartitioned()) return false;
+        if (!sharesAllColumns()) return hasRowVersions();
+        return definition.columns().size() != 1
+                || definition.primaryKey().isEmpty()
+                || definition.isPartition()
+                || definition.isPartitioned();
+    }
+
+    boolean hasRowVersions() {
+        return names != null
+                && definition.storage().keyspace().transactional()
+                && !definition.storage().isKeyValueTable()
+                && names.store().isKnownToAllow(Feature.ROW_VERSIONS);
+    }
+
+    /// A parent by inheritance lacks columns of its children, so the two could not agree on a hash
+    /// of a row's values.
+    boolean sharesAllColumns() {
         return definition.isPartition()
                 || definition.isPartitioned()
                 || (definition.traits().parentOids().isEmpty()

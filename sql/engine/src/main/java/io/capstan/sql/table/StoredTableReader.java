@@ -6,6 +6,8 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.execution.ProgramOutput;
+import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.IndexRange;
@@ -16,10 +18,11 @@ import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.relation.TokenQuery;
 import io.capstan.sql.relation.Traffic;
+import io.capstan.sql.routine.Rows;
+import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
-import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.store.RangeScan;
@@ -57,29 +60,76 @@ record StoredTableReader(
 
     @Override
     public ScanPages pages(Index index, List<IndexRange> ranges, BitSet columns, int expectedRows) {
-        RangeScan scan = entries(index, ranges, columns, expectedRows);
-        return program ->
-                switch (nextCharged(scan, index.primary() ? program : () -> ScanProgram.NONE)) {
-                    case null -> null;
-                    case RangeScan.Output(Bytes bytes) -> new ScanPages.Output(bytes);
-                    case RangeScan.Entries(List<KvPage.Entry> page) ->
-                            new ScanPages.Rows(decoded(index, page, columns));
-                };
-    }
-
-    /// The entries of an index, or the rows if it is the primary one.
-    private RangeScan entries(
-            Index index, List<IndexRange> ranges, BitSet columns, int expectedRows) {
         List<KeyRange> keys = new ArrayList<>();
         for (IndexRange range : ranges) {
             KeyFormat.Span span =
                     index.primary()
                             ? table.format().span(range)
                             : table.keyFormat(index).span(range);
-            KvScan scan = span.scan(table.definition(), expectedRows);
-            if (scan.to().isEmpty() || scan.from().compareTo(scan.to()) < 0)
-                keys.add(new KeyRange(scan.from(), scan.to()));
+            if (span.to().isEmpty() || span.from().compareTo(span.to()) < 0)
+                keys.add(new KeyRange(span.from(), span.to()));
         }
+        RangeScan scan = entries(index, keys, columns, expectedRows);
+        return new ScanPages() {
+            private @Nullable LongKeyOrder order;
+            private RangeScan.@Nullable Result postponed;
+
+            @Override
+            public @Nullable Page next(Supplier<ScanProgram> program) {
+                RangeScan.Result result =
+                        postponed != null
+                                ? postponed
+                                : nextCharged(
+                                        scan, index.primary() ? program : () -> ScanProgram.NONE);
+                postponed = null;
+                if (result instanceof RangeScan.Entries(List<KvPage.Entry> page))
+                    return new Rows(decoded(index, ordered(page), columns));
+                if (order == null || !order.holdsAny())
+                    return result instanceof RangeScan.Output(Bytes bytes)
+                            ? new Output(bytes)
+                            : null;
+                // An output without rows can lie between two parts with the same head.
+                if (result instanceof RangeScan.Output(Bytes bytes)
+                        && ProgramOutput.hasExaminedNothing(bytes)) return new Output(bytes);
+                postponed = result;
+                return new Rows(decoded(index, order.release(), columns));
+            }
+
+            private List<KvPage.Entry> ordered(List<KvPage.Entry> page) {
+                for (int i = 0; order == null && i < page.size(); i++)
+                    if (LongKeyOrder.concerns(page.get(i)))
+                        order =
+                                new LongKeyOrder(
+                                        keys,
+                                        index.backward(),
+                                        memory,
+                                        entries -> wholeKeys(index, entries));
+                return order == null ? page : order.add(page);
+            }
+        };
+    }
+
+    private List<@Nullable Bytes> wholeKeys(Index index, List<KvPage.Entry> entries) {
+        List<@Nullable Bytes> whole = new ArrayList<>();
+        TableStorage storage = table.definition().storage();
+        if (storage.isKeyValueTable() || !storage.keyspace().transactional()) {
+            entries.forEach(entry -> whole.add(entry.key()));
+            return whole;
+        }
+        List<Bytes> rowKeys =
+                entries.stream()
+                        .map(entry -> index.primary() ? entry.key() : table.rowKey(entry.value()))
+                        .toList();
+        for (@Nullable Object[] row : decode(rowKeys, fetch(rowKeys), table.allColumns()))
+            whole.add(row == null ? null : table.wholeKeyIn(index, row, session));
+        return whole;
+    }
+
+    /// The entries of an index, or the rows if it is the primary one.
+    private RangeScan entries(
+            Index index, List<KeyRange> wholeKeys, BitSet columns, int expectedRows) {
+        List<KeyRange> keys = new ArrayList<>();
+        for (KeyRange range : wholeKeys) keys.add(ShortenedKeys.widen(range.from(), range.until()));
         int openParts =
                 Math.clamp(memory.freeBytes() / FREE_BYTES_PER_PART, 1, RangeScan.MAX_OPEN_PARTS);
         return new RangeScan(
@@ -107,7 +157,9 @@ record StoredTableReader(
     }
 
     private RowCursor decoded(Index index, List<KvPage.Entry> entries, BitSet columns) {
-        if (table.covers(index, columns))
+        if (table.covers(index, columns)
+                && entries.stream()
+                        .allMatch(entry -> IndexEntries.isWhole(entry.key(), entry.value())))
             return new IndexEntries(table, index).rows(entries, columns);
         return decoded(entries, index.primary(), columns);
     }
@@ -175,8 +227,12 @@ record StoredTableReader(
             Index index, List<Object[]> keys, BitSet columns) {
         if (table.covers(index, columns)) return lookUpEntries(index, keys, columns);
         if (index.equals(RowLocations.INDEX.index())) return lookUpTids(keys);
-        List<Bytes> rowKeys =
-                index.primary() ? encode(keys) : findRowKeys(table.keyFormat(index), keys);
+        return lookUpRows(
+                index.primary() ? encode(keys) : findRowKeys(table.keyFormat(index), keys),
+                columns);
+    }
+
+    private List<@Nullable Object @Nullable []> lookUpRows(List<Bytes> rowKeys, BitSet columns) {
         return decode(rowKeys, readPossible(rowKeys, this::fetch), columns);
     }
 
@@ -196,12 +252,13 @@ record StoredTableReader(
             Index index, List<Object[]> keys, BitSet columns) {
         List<Bytes> entryKeys = keys.stream().map(table.keyFormat(index)::key).toList();
         List<@Nullable Object @Nullable []> rows = new ArrayList<>(keys.size());
-        for (Bytes value : readPossible(entryKeys, store::getAll))
+        for (Bytes value : readPossible(entryKeys, store::getAll)) {
+            Bytes key = entryKeys.get(rows.size());
+            if (value != null && !IndexEntries.isWhole(key, value))
+                return lookUpRows(findRowKeys(table.keyFormat(index), keys), columns);
             rows.add(
-                    value == null
-                            ? null
-                            : new IndexEntries(table, index)
-                                    .row(entryKeys.get(rows.size()), value, columns));
+                    value == null ? null : new IndexEntries(table, index).row(key, value, columns));
+        }
         return rows;
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sql.table;
 
+import io.capstan.core.Bytes;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.schema.TableDefinition;
@@ -11,6 +12,7 @@ import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StatementView;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What reading a stored table needs of the session. Every [StatementContext] that reaches this
 /// package is one.
@@ -22,6 +24,11 @@ public interface TableContext extends StatementContext {
 
     /// The table as the running statement sees it.
     RowStore rowsToRead(TableDefinition table);
+
+    /// The row's values in a secondary index of a table of these names, as a key that is not
+    /// shortened.
+    Bytes wholeKeyIn(
+            CatalogNamespace itsNames, TableDefinition table, String index, @Nullable Object[] row);
 
     Sequences sequences();
 

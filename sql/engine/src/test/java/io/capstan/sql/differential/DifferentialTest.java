@@ -13,10 +13,8 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
-import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -38,15 +36,11 @@ final class DifferentialTest {
     private static final long SEED = Long.getLong("capstan.differential.seed", 1);
     private static final int COUNT = Integer.getInteger("capstan.differential.count", 5000);
 
-    /// After this many statements, the tables are compared and created anew.
-    private static final int ROUND_LENGTH = 250;
-
     private static @Nullable PostgresServer server;
 
     private final TestDatabase capstan = new TestDatabase();
-    private final Set<String> differences = new LinkedHashSet<>();
+    private Differences differences;
     private PostgresConnection postgres;
-    private int errorCount;
 
     @BeforeAll
     static void startPostgres() throws Exception {
@@ -65,6 +59,7 @@ final class DifferentialTest {
         postgres = new PostgresConnection(requireNonNull(server).socketFile(), "postgres");
         postgres.run("DROP SCHEMA public CASCADE; CREATE SCHEMA public");
         capstan.store().scanInSmallParts(SEED);
+        differences = new Differences(postgres, sql -> Answer.of(capstan, sql));
     }
 
     @AfterEach
@@ -74,18 +69,18 @@ final class DifferentialTest {
 
     @Test
     void generatedStatementsGetTheAnswersOfPostgres() throws IOException {
-        var grammar = new Grammar(SEED);
-        int done = 0;
-        while (done < COUNT) done += runRound(grammar, Math.min(ROUND_LENGTH, COUNT - done));
+        differences.compareGenerated(SEED, COUNT);
 
         assertNoDifferences();
-        assertThat(errorCount).as("statements that fail in PostgreSQL").isLessThan(COUNT / 2);
+        assertThat(differences.errorCount)
+                .as("statements that fail in PostgreSQL")
+                .isLessThan(COUNT / 2);
         assertThat(capstan.store().programsRun()).isGreaterThan(COUNT / 10);
     }
 
     @Test
     void edgeCasesGetTheAnswersOfPostgres() throws IOException {
-        for (String sql : Grammar.lines("edge-cases.sql")) compare(sql);
+        for (String sql : Grammar.lines("edge-cases.sql")) differences.compare(sql);
 
         assertNoDifferences();
     }
@@ -123,9 +118,8 @@ final class DifferentialTest {
         postgres.run("CREATE DATABASE " + database + options);
         try (PostgresConnection fresh =
                 new PostgresConnection(requireNonNull(server).socketFile(), database)) {
-            for (Script.Step step : Script.run(file, fresh, session)) {
-                if (!step.agrees()) differences.add(step.toString());
-            }
+            differences = new Differences(fresh, sql -> Answer.of(session, sql));
+            differences.compareScript(Files.readAllLines(file));
         }
         assertNoDifferences();
     }
@@ -134,14 +128,14 @@ final class DifferentialTest {
     @MethodSource("io.capstan.sql.differential.EveryDefinition#all")
     void noLaterObjectOrSearchPathChangesADefinition(EveryDefinition definitions)
             throws IOException {
-        for (String sql : definitions.creation()) compare(sql);
+        for (String sql : definitions.creation()) differences.compare(sql);
         for (String change : EveryDefinition.CHANGES) {
-            for (String sql : change.split(";", -1)) compare(sql);
-            for (String sql : EveryDefinition.USES) compare(sql);
+            for (String sql : change.split(";", -1)) differences.compare(sql);
+            for (String sql : EveryDefinition.USES) differences.compare(sql);
         }
-        compare("drop schema other, mine cascade");
+        differences.compare("drop schema other, mine cascade");
         assertNoDifferences();
-        assertThat(errorCount).isZero();
+        assertThat(differences.errorCount).isZero();
     }
 
     @Test
@@ -153,9 +147,10 @@ final class DifferentialTest {
                         case Answer.Failure failure -> failure.state();
                         case Answer.Success success -> success.rows().toString();
                     };
-            if (!line.endsWith(" -- " + summary)) differences.add(line + "\n  Capstan: " + answer);
+            if (!line.endsWith(" -- " + summary))
+                differences.found.add(line + "\n  Capstan: " + answer);
             if (answer.agreesWith(postgres.run(line)))
-                differences.add(line + "\n  PostgreSQL agrees");
+                differences.found.add(line + "\n  PostgreSQL agrees");
         }
 
         assertNoDifferences();
@@ -186,36 +181,13 @@ final class DifferentialTest {
         }
     }
 
-    /// Returns the number of statements. The round ends early once the tables may differ.
-    private int runRound(Grammar grammar, int length) throws IOException {
-        for (String sql : grammar.generateEach("start_of_round")) compare(sql);
-        for (int done = 1; done <= length; done++) {
-            for (String sql : grammar.generate("statement").split(" ;; ", -1)) {
-                if (!compare(sql) && !sql.startsWith("SELECT")) return done;
-            }
-        }
-        for (String sql : grammar.generateEach("end_of_round")) compare(sql);
-        return length;
-    }
-
-    private boolean compare(String sql) throws IOException {
-        UnaryOperator<Answer> order =
-                sql.endsWith("-- ordered") ? answer -> answer : Answer::sorted;
-        Answer expected = order.apply(postgres.run(sql));
-        Answer actual = order.apply(Answer.of(capstan, sql));
-        if (expected instanceof Answer.Failure) errorCount++;
-        if (actual.agreesWith(expected)) return true;
-        differences.add(sql + "\n  PostgreSQL: " + expected + "\n  Capstan:    " + actual);
-        return false;
-    }
-
     private void assertNoDifferences() {
-        if (!differences.isEmpty())
+        if (!differences.found.isEmpty())
             throw new AssertionError(
-                    differences.size()
+                    differences.found.size()
                             + " differences with seed "
                             + SEED
                             + ":\n"
-                            + String.join("\n", differences));
+                            + String.join("\n", differences.found));
     }
 }

@@ -6,6 +6,7 @@ import io.capstan.core.wire.WireWriter;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
@@ -15,22 +16,27 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// Sends simple queries to PostgreSQL. A JDBC driver would rewrite the statements, and hide type
-/// modifiers and command tags.
-final class PostgresConnection implements AutoCloseable {
+/// Sends simple queries to PostgreSQL or a node. A JDBC driver would rewrite the statements, and
+/// hide type modifiers and command tags.
+final class PostgresConnection implements Differences.Server, AutoCloseable {
     private static final int PROTOCOL_VERSION = 3 << 16;
 
     private final SocketChannel socket;
     private final DataInputStream in;
 
     PostgresConnection(Path socketFile, String database) throws IOException {
-        socket = SocketChannel.open(UnixDomainSocketAddress.of(socketFile));
+        this(UnixDomainSocketAddress.of(socketFile), database);
+    }
+
+    PostgresConnection(SocketAddress server, String database) throws IOException {
+        socket = SocketChannel.open(server);
         in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(socket)));
         Bytes options = Bytes.utf8("user\0capstan\0database\0" + database + "\0\0");
         exchange(new WireWriter().i32(options.length() + 8).i32(PROTOCOL_VERSION).raw(options));
     }
 
-    Answer run(String sql) throws IOException {
+    @Override
+    public Answer run(String sql) throws IOException {
         Bytes text = Bytes.utf8(sql + "\0");
         return exchange(new WireWriter().u8('Q').i32(text.length() + 4).raw(text));
     }

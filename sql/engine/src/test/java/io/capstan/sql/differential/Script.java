@@ -2,7 +2,6 @@ package io.capstan.sql.differential;
 
 import static java.util.Objects.requireNonNull;
 
-import io.capstan.sql.session.TestDatabase;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -45,17 +44,14 @@ final class Script {
         }
     }
 
-    static List<Step> run(Path file, PostgresConnection postgres, TestDatabase capstan)
+    static List<Step> run(
+            List<String> lines, Differences.Server postgres, Differences.Server capstan)
             throws IOException {
         var steps = new ArrayList<Step>();
-        for (String sql : statements(Files.readAllLines(file))) {
+        for (String sql : statements(lines)) {
             UnaryOperator<Answer> order =
                     sql.endsWith("-- ordered") ? answer -> answer : Answer::sorted;
-            steps.add(
-                    new Step(
-                            sql,
-                            order.apply(postgres.run(sql)),
-                            order.apply(Answer.of(capstan, sql))));
+            steps.add(new Step(sql, order.apply(postgres.run(sql)), order.apply(capstan.run(sql))));
         }
         return steps;
     }

@@ -52,15 +52,36 @@ class CursorRefusalsTest {
                 .isEqualTo("0A000");
     }
 
+    @Test
+    void currentOfDoesNotSilentlyMissARowWithANewKey() {
+        db.execute(DECLARE + "fetch c");
+        db.connect().execute("update slots set pos = 25 where pos = 20");
+        assertThat(db.outcome(DELETE)).isEqualTo("40001");
+        assertThat(
+                        db.outcome(
+                                "rollback;"
+                                        + DECLARE
+                                        + "update slots set pos = pos + 1; fetch c;"
+                                        + DELETE))
+                .isEqualTo("0A000");
+    }
+
+    @Test
+    void currentOfFindsNothingIfTheRowIsDeleted() {
+        db.execute(DECLARE + "fetch c");
+        db.connect().execute("delete from slots where pos = 20");
+        assertThat(db.outcome(DELETE)).isEqualTo("DELETE 0");
+    }
+
     @ParameterizedTest
     @CsvSource({"take, 1, 0A000, 3", "take, 3, DO, 0", "look, 1, DO, 3"})
     void noWriteForARowThatNobodyFetchesIsCommitted(
             String function, int fetched, String outcome, String left) {
         assertThat(
                         db.outcome(
-                                "do $$ declare c cursor for select "
+                                "do $$ declare c cursor for select from slots where "
                                         + function
-                                        + "(pos) from slots; begin open c; move forward "
+                                        + "(pos) > 0; begin open c; move forward "
                                         + fetched
                                         + " from c; close c; end $$"))
                 .isEqualTo(outcome);

@@ -62,10 +62,16 @@ final class LaterBuiltInsTest {
 
     @Test
     void aNewFunctionNeedsAClusterVersionOfItsOwn() {
-        assertThat(SessionFunctions.CATALOG.definitions().size())
+        assertThat(
+                        SessionFunctions.CATALOG.definitions().stream()
+                                .filter(each -> LaterBuiltIns.featureOf(each.name()).since() <= 14)
+                                .count())
                 .as(
-                        "the functions and operators of 0.4; a definition with a new one must require a Feature, see NewFormats")
+                        "the functions and operators of 0.4; list a new one in LaterBuiltIns, under its release")
                 .isEqualTo(1918);
+        db.store().setClusterVersion(14);
+        assertThat(db.outcome("create view v as select pg_stat_get_live_tuples(1)"))
+                .isEqualTo("0A000");
     }
 
     @Test

@@ -124,6 +124,8 @@ class RoutineTest {
 
     @Test
     void aQueryStartsAgainIfItsFunctionMeetsAChangedTable() {
+        // Its readers hold no table locks, as after the failure of a leader.
+        db.store().setClusterVersion(14);
         TestDatabase other = blockSumming();
         CompletableFuture<String> waiting =
                 db.blockedOutcome("INSERT INTO seen SELECT total(), n FROM t WHERE id = 1");

@@ -239,40 +239,98 @@ class TableLocksTest {
                 .isEqualTo("LOCK TABLE");
     }
 
-    @Test void aReaderHoldsUpOnlyWhatItHoldsUpInPostgres() {
- one.execute("create type mood as enum ('a'); create domain d as int; alter table u add m mood, add n d, add s serial");
- one.execute("create materialized view m as table t; create unique index on m (id); create index i on u (v)");
- one.execute("begin; table u; table w; table m");
- assertThat(refusals(List.of("truncate u", "alter table u add x int", "drop table u", "drop index i", "drop view w", "lock t", "refresh materialized view m"))).isEqualTo("XXXXXXX");
- assertThat(refusals(List.of("delete from u", "create index on u (v)", "grant select on u to public", "alter type mood add value 'b'", "alter domain d add check (value > 0)", "alter table u set (fillfactor = 50)",
-   "alter table u alter v set statistics 5", "refresh materialized view concurrently m", "create table x (id int references t)", "alter index i rename to j", "alter sequence u_s_seq restart", "analyze u", "alter type mood rename to humour"))).isEqualTo(".............");
-}
+    @Test
+    void aReaderHoldsUpOnlyWhatItHoldsUpInPostgres() {
+        one.execute(
+                "create type mood as enum ('a'); create domain d as int; alter table u add m mood, add n d, add s serial");
+        one.execute(
+                "create materialized view m as table t; create unique index on m (id); create index i on u (v)");
+        one.execute("begin; table u; table w; table m");
+        assertThat(
+                        refusals(
+                                List.of(
+                                        "truncate u",
+                                        "alter table u add x int",
+                                        "drop table u",
+                                        "drop index i",
+                                        "drop view w",
+                                        "lock t",
+                                        "refresh materialized view m")))
+                .isEqualTo("XXXXXXX");
+        assertThat(
+                        refusals(
+                                List.of(
+                                        "delete from u",
+                                        "create index on u (v)",
+                                        "grant select on u to public",
+                                        "alter type mood add value 'b'",
+                                        "alter domain d add check (value > 0)",
+                                        "alter table u set (fillfactor = 50)",
+                                        "alter table u alter v set statistics 5",
+                                        "refresh materialized view concurrently m",
+                                        "create table x (id int references t)",
+                                        "alter index i rename to j",
+                                        "alter sequence u_s_seq restart",
+                                        "analyze u",
+                                        "alter type mood rename to humour")))
+                .isEqualTo(".............");
+    }
 
-@ParameterizedTest @ValueSource(strings = {"truncate u", "alter table u alter v type int using v + 1"})
-void aReaderCanWriteWhileASchemaChangeWaitsForIt(String change) {
- one.execute("begin; table u"); var waiting = two.blockedOutcome(change);
- assertThat(one.outcome("insert into u values (1); commit")).isEqualTo("COMMIT");
- assertThat(waiting.join()).endsWith("TABLE"); }
+    @ParameterizedTest
+    @ValueSource(strings = {"truncate u", "alter table u alter v type int using v + 1"})
+    void aReaderCanWriteWhileASchemaChangeWaitsForIt(String change) {
+        one.execute("begin; table u");
+        var waiting = two.blockedOutcome(change);
+        assertThat(one.outcome("insert into u values (1); commit")).isEqualTo("COMMIT");
+        assertThat(waiting.join()).endsWith("TABLE");
+    }
 
-@ParameterizedTest @ValueSource(strings = {"insert into u select v from w", "drop table u; create table u as select v from t", "do 'declare n int := v from t; begin insert into u values (n); end'"})
-void aWritingStatementReadsWhatTheHolderOfALockCommits(String statement) {
- one.execute("begin; lock t; update t set v = 12"); var waiting = two.blockedOutcome(statement); one.execute("commit");
- assertThat(waiting.join()).doesNotStartWith("4"); assertThat(one.rows("table u")).containsExactly("12"); }
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "insert into u select v from w",
+                "drop table u; create table u as select v from t",
+                "do 'declare n int := v from t; begin insert into u values (n); end'"
+            })
+    void aWritingStatementReadsWhatTheHolderOfALockCommits(String statement) {
+        one.execute("begin; lock t; update t set v = 12");
+        var waiting = two.blockedOutcome(statement);
+        one.execute("commit");
+        assertThat(waiting.join()).doesNotStartWith("4");
+        assertThat(one.rows("table u")).containsExactly("12");
+    }
 
-@Test void aReaderHoldsUpTheTruncationOfThePartitionsThatItHasRead() {
- one.execute("create table p (n int) partition by list (n); create table p1 partition of p for values in (1); create table p2 partition of p for values in (2)");
- one.execute("begin; select from p where n = 1");
- assertThat(refusals(List.of("truncate p1", "truncate p2", "truncate p", "create table p3 (n int); alter table p attach partition p3 for values in (3)"))).isEqualTo("X.X."); }
+    @Test
+    void aReaderHoldsUpTheTruncationOfThePartitionsThatItHasRead() {
+        one.execute(
+                "create table p (n int) partition by list (n); create table p1 partition of p for values in (1); create table p2 partition of p for values in (2)");
+        one.execute("begin; select from p where n = 1");
+        assertThat(
+                        refusals(
+                                List.of(
+                                        "truncate p1",
+                                        "truncate p2",
+                                        "truncate p",
+                                        "create table p3 (n int); alter table p attach partition p3 for values in (3)")))
+                .isEqualTo("X.X.");
+    }
 
-@Test void aReaderThatHasLostItsLockFailsAfterATruncation() {
- one.execute("begin; table u"); one.store().loseLocks(); two.execute("truncate u");
- assertThat(one.outcome("table u")).isEqualTo("40001"); }
+    @Test
+    void aReaderThatHasLostItsLockFailsAfterATruncation() {
+        one.execute("begin; table u");
+        one.store().loseLocks();
+        two.execute("truncate u");
+        assertThat(one.outcome("table u")).isEqualTo("40001");
+    }
 
-@Test void aRollbackToASavepointKeepsOnlyTheLocksOfEarlierReads() {
- one.execute("begin; table t; savepoint s; table u; update t set v = 0; rollback to s");
- assertThat(refusals(List.of("lock t", "lock t in exclusive mode", "lock u"))).isEqualTo("X.."); }
+    @Test
+    void aRollbackToASavepointKeepsOnlyTheLocksOfEarlierReads() {
+        one.execute("begin; table t; savepoint s; table u; update t set v = 0; rollback to s");
+        assertThat(refusals(List.of("lock t", "lock t in exclusive mode", "lock u")))
+                .isEqualTo("X..");
+    }
 
-/// Tries each statement in a transaction of its own; X stands for one that would have to wait.
+    /// Tries each statement in a transaction of its own; X stands for one that would have to wait.
     private String refusals(List<String> statements) {
         var result = new StringBuilder();
         two.execute("set lock_timeout = 2");

@@ -26,7 +26,8 @@ class BulkLoadTest {
     @Test
     void aTruncatedTableAndItsKeysCanOutgrowATransaction() {
         db.execute("begin; truncate t; " + LOAD);
-        assertThat(db.connect().rows("vacuum; table t")).containsExactly("0");
+        db.connect().execute("vacuum");
+        assertThat(db.connect().rows("table t")).containsExactly("0");
         db.execute("alter table t add primary key (a); create index on t (a); commit; vacuum");
         assertThat(db.rows("select count(*) from t where a > 0")).containsExactly("4300");
         assertThat(storedRows()).isEqualTo(2 * 4300);

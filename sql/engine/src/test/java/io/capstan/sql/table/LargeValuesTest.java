@@ -252,4 +252,15 @@ class LargeValuesTest {
                 .containsExactly(
                         "00000bb300000007", "01090172000001610000", "40000bb30000000700000001");
     }
+
+    @Test
+    void aStatementDoesNotReadTheBytesThatItHasWrittenToALargeObject() {
+        var session = new TestDatabase();
+        session.execute("select lo_from_bytea(7, 'a')");
+        assertThat(session.outcome("select lo_put(7, 0, 'b'), lo_get(7)")).isEqualTo("0A000");
+        assertThat(
+                        session.outcome(
+                                "do $$ begin perform lo_put(7, 0, 'c'); assert lo_get(7) = 'c'; end $$"))
+                .isEqualTo("DO");
+    }
 }

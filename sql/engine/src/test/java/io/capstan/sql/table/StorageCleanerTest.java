@@ -135,6 +135,38 @@ class StorageCleanerTest {
         assertThat(store.pin(name)).isPresent();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"range", "hash"})
+    void rowsWhoseGarbageRecordIsLostAreFoundAndRemoved(String partitioning) {
+        db.execute("create table t (a int primary key) with (partitioning = " + partitioning + ")");
+        db.execute("insert into t values (1), (2)");
+        db.execute("truncate t; insert into t values (3); select lo_from_bytea(7, 'a')");
+        rows().stream()
+                .filter(row -> row.key().startsWith(StorageKeys.GARBAGE))
+                .forEach(row -> store.delete(KEYSPACE, row.key(), null));
+        long before = rowsOfUsers();
+        db.execute("vacuum");
+        assertThat(rowsOfUsers()).isEqualTo(before - 2);
+        assertThat(db.rows("select a, length(lo_get(7)) from t")).containsExactly("3|1");
+    }
+
+    private long rowsOfUsers() {
+        return store.keyspaces().stream()
+                .flatMap(each ->
+                        store
+                                .scan(
+                                        new KvScan(
+                                                each.name(),
+                                                StorageKeys.prefix(1),
+                                                Bytes.EMPTY,
+                                                100,
+                                                null),
+                                        null)
+                                .entries()
+                                .stream())
+                .count();
+    }
+
     /// The keyspace is retired until the time 100.
     private void publishRestore(List<KvPage.Entry> saved, String retired) {
         CatalogRestore.Writes writes =

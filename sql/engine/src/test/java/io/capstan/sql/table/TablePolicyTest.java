@@ -141,6 +141,7 @@ class TablePolicyTest {
     @Test
     void keysAndRowsBeyondTheLimitsOfTheStoreAreRefused() {
         db.execute("create table t (k text unique, v text)");
+        db.store().setClusterVersion(14);
         assertThat(db.outcome("insert into t (k) values (repeat('x', 5000))")).isEqualTo("54000");
         assertThat(db.outcome("insert into t (v) values (repeat('x', 68000000))"))
                 .isEqualTo("54000");

@@ -81,3 +81,24 @@ select w from coded where w in ('B'::name, 'a') order by w; -- ordered
 create index on coded using hash (n);
 alter table coded alter n type bigint;
 select w from coded where n = 1;
+
+-- The strings in jsonb follow the locale, although the keys of an index do not.
+create table fruit (id serial primary key, data jsonb);
+create index on fruit ((data -> 'name'));
+create index on fruit (data);
+insert into fruit (data) select jsonb_build_object('name', n || g) from unnest('{apple,Banana,cherry}'::text[]) n, generate_series(1, 150) g order by n, g;
+set enable_seqscan = off;
+select id from fruit order by data -> 'name' limit 3; -- ordered
+select distinct data from fruit order by data limit 3; -- ordered
+select data, count(*) from fruit group by data order by data limit 3; -- ordered
+select distinct on (data) id from fruit order by data, id limit 3; -- ordered
+select count(*) from fruit where data -> 'name' > '"b"' and data < '{"name": "C"}';
+select count(*) from fruit where (data, id) > ('{"name": "b"}', 0);
+select (array_agg(id order by data))[1], max(rank) filter (where id = 1) from (select *, rank() over (order by data) from fruit) s;
+select data from fruit union select '{"name": "Zebra"}' order by 1 limit 2; -- ordered
+select greatest('"a"'::jsonb, '"B"'), array['"a"'::jsonb] < array['"B"'::jsonb];
+reset enable_seqscan;
+
+create table link (url varchar(2048) unique);
+insert into link select left(string_agg(md5(g::text), ''), 2040) || n from generate_series(1, 70) g, unnest('{a,B,c}'::text[]) n group by n;
+select right(url, 1) from link order by url limit 2; -- ordered

@@ -51,7 +51,8 @@ CREATE TABLE p AS SELECT 1 a; DELETE FROM p WHERE ctid = '(0,1)' -- 0A000
 CREATE TABLE q AS SELECT 1 a; DELETE FROM q WHERE ctid > '(0,1)' -- 0A000
 
 -- Stored indexes hold these results.
-SELECT 'Ä' COLLATE "C" ILIKE 'ä', 'ä' COLLATE "C" ~ '\w', lower('Ä'::name) -- [[t, t, ä]]
+SELECT lower('Ä'::name), to_tsvector('turkish', 'ben') = '' -- [[ä, t]]
+CREATE EXTENSION unaccent; SELECT unaccent('₣') -- [[₣]]
 
 -- Earlier releases accepted these.
 SELECT trunc('1.5') -- [[1]]

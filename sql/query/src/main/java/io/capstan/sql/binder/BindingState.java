@@ -247,6 +247,7 @@ final class BindingState {
 
     /// A relation behind a view is found in that view's namespace.
     void noteRelation(Relation relation, Namespace foundIn) {
+        coercions.typeUses().readsLogPositions |= LogPositions.areIn(relation);
 
         relations.put(relation.oid(), relation);
         if (foundIn.equals(namespace)) {

@@ -248,7 +248,7 @@ record ComparisonBinder(ExpressionBinder binder) {
         }
         SlotAllocator slots = binder.state().slots;
         OptionalInt hashSlot =
-                operator.name().equals(all ? "<>" : "=") && !operator.takesShapes()
+                operator.name().equals(all ? "<>" : "=") && !operator.hasOwnOrder()
                         ? OptionalInt.of(slots.allocate())
                         : OptionalInt.empty();
         return new ArrayComparison(

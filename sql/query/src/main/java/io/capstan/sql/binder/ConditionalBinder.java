@@ -77,8 +77,11 @@ record ConditionalBinder(ExpressionBinder binder) {
                     SqlState.UNDEFINED_FUNCTION,
                     "could not identify a comparison function for type " + type.displayName());
         }
-        return new Conditional.Extreme(
-                choice.kind() == Expr.ConditionalKind.GREATEST, values, type);
+        SqlType sortType = binder.scope().namespace().functions().sortType(type);
+        var extreme =
+                new Conditional.Extreme(
+                        choice.kind() == Expr.ConditionalKind.GREATEST, values, sortType);
+        return sortType.equals(type) ? extreme : SortKeys.relabeled(extreme, type);
     }
 
     /// A date or timestamp is cast to be compared with another kind of them, but keeps its type.

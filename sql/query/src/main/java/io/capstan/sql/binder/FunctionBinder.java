@@ -363,7 +363,7 @@ record FunctionBinder(ExpressionBinder binder) {
                                         + " argument list")
                         .at(operand.position());
             }
-            order.add(SortKeys.ordering(value, key));
+            order.add(SortKeys.ordering(value, key, binder.coercions()));
         }
         for (int i = 0; call.distinct() && i < arguments.size(); i++) {
             Expression value =

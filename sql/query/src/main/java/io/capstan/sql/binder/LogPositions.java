@@ -2,6 +2,8 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import java.util.List;
@@ -13,12 +15,24 @@ import java.util.stream.Stream;
 /// monitors compute with them. An implicit cast would make operators such as `jsonb - text`
 /// ambiguous.
 record LogPositions(Coercions coercions) {
+    private static final List<String> VIEWS =
+            List.of(
+                    "pg_stat_replication",
+                    "pg_replication_slots",
+                    "pg_stat_wal_receiver",
+                    "pg_stat_subscription",
+                    "pg_subscription_rel");
+
+    static boolean areIn(Relation relation) {
+        return relation instanceof VirtualTable && VIEWS.contains(relation.name());
+    }
+
     List<Operand> forOperator(String symbol, Operand left, Operand right) {
         List<Operand> both = List.of(left, right);
         boolean mayBePositions =
                 isPosition(left)
                         || isPosition(right)
-                        || (symbol.endsWith("-") && isNamedAsPosition(left));
+                        || (symbol.endsWith("-") && mayBePosition(left));
         return mayBePositions
                         && Stream.of(symbol, FunctionCatalog.withoutSchema(symbol))
                                 .allMatch(name ->
@@ -45,9 +59,12 @@ record LogPositions(Coercions coercions) {
         return operand.type().kind() == TypeKind.PG_LSN;
     }
 
-    /// Subtracting other texts stays an error of the statement, not of its rows.
-    private static boolean isNamedAsPosition(Operand operand) {
+    /// Subtracting other texts stays an error of the statement, not of its rows. Release 0.4 also
+    /// took the columns of other relations.
+    private boolean mayBePosition(Operand operand) {
         return operand.type().is(SqlType.TEXT)
+                && (coercions.typeUses().readsLogPositions
+                        || !coercions.namespace().functions().hasCurrentRules())
                 && Expressions.references(List.of(operand.value())).stream()
                         .anyMatch(column -> column.name().contains("lsn"));
     }

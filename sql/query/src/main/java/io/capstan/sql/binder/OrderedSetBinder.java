@@ -76,7 +76,11 @@ record OrderedSetBinder(ExpressionBinder binder, Expr.FunctionCall call) {
                         "aggregate function calls cannot be nested");
         List<Ordering> order = new ArrayList<>();
         for (SortKey key : call.orderBy())
-            order.add(SortKeys.ordering(binder.coercions().sortable(keys.get(order.size())), key));
+            order.add(
+                    SortKeys.ordering(
+                            binder.coercions().sortable(keys.get(order.size())),
+                            key,
+                            binder.coercions()));
         return new OrderedSetResult(kind, arguments, order, collect(order, mark));
     }
 

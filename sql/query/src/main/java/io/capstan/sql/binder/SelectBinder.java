@@ -153,7 +153,9 @@ final class SelectBinder {
     private List<Ordering> order(TargetList targets, List<Integer> sortKeys) {
         List<Ordering> order = new ArrayList<>();
         for (SortKey key : query.orderBy()) {
-            order.add(SortKeys.ordering(targets.value(sortKeys.get(order.size())), key));
+            order.add(
+                    SortKeys.ordering(
+                            targets.value(sortKeys.get(order.size())), key, state.coercions));
         }
         return order;
     }

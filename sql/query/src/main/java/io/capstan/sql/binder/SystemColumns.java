@@ -1,7 +1,6 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.expression.SystemColumn;
@@ -24,9 +23,8 @@ final class SystemColumns {
         int position = table.columns().indexOf(Column.VERSION);
         if (position < 0 || !(values.get(position) instanceof SlotValue version))
             return locating(table, values);
-        List<Expression> others = new ArrayList<>(values);
-        others.set(position, Constant.NULL);
-        List<NamedValue> all = new ArrayList<>(locating(table, others));
+
+        List<NamedValue> all = new ArrayList<>(locating(table, values));
         all.add(
                 new NamedValue(
                         XMIN,

@@ -20,6 +20,9 @@ import java.util.function.Supplier;
 /// depends on these types, and its text changes at these places when they or their labels are
 /// renamed.
 public final class TypeUses {
+    /// Whether the statement reads text that stands for `pg_lsn`; see [LogPositions].
+    boolean readsLogPositions;
+
     /// A type's name at a position of the text.
     public record Named(QualifiedName name, SqlType type) {}
 

@@ -50,7 +50,9 @@ record WindowBinder(ExpressionBinder binder) {
         for (SortKey key : specification.orderBy()) {
             order.add(
                     SortKeys.ordering(
-                            binder.coercions().sortable(binder.operand(key.expr())), key));
+                            binder.coercions().sortable(binder.operand(key.expr())),
+                            key,
+                            binder.coercions()));
         }
         List<Expression> partition =
                 binder.operands(specification.partitionBy()).stream()

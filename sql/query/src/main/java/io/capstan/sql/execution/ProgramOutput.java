@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// What a [RowProgram] has made of one part: whether its rows stand for groups, three counts, and
 /// the rows. A row is the values of the columns that are sent, encoded as they are stored. That of
 /// a group continues with the partial states of its aggregates.
-final class ProgramOutput {
+public final class ProgramOutput {
     private static final int HEADER_BYTES = 4 * Integer.BYTES;
 
     /// How many rows of the table the program has seen, and how many have passed its conditions.
@@ -34,6 +34,10 @@ final class ProgramOutput {
         matches = in.i32();
         results = in.i32();
         left = results;
+    }
+
+    public static boolean hasExaminedNothing(Bytes output) {
+        return output.intAt(Integer.BYTES) == 0;
     }
 
     static void begin(WireWriter out) {

@@ -6,6 +6,7 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.ChunkedValue;
+import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.relation.Column;
@@ -22,6 +23,9 @@ final class StoredRow {
     private static final int MAX_NUMBER = Short.MAX_VALUE;
 
     private static final int ABSENT = -1;
+
+    /// A collation makes a key at most about twelve times as long as its text.
+    private static final int MAX_BYTES_WITHOUT_LONG_KEY = ShortenedKeys.HEAD_BYTES / 16;
 
     private final RowProgram.StoredColumn[] columns;
     private final int[] indexByNumber;
@@ -55,6 +59,11 @@ final class StoredRow {
     boolean next() {
         while (rows.next()) {
             value = rows.value();
+            // Only the session can sort these. A key is a copy, and far shorter rows have no such
+            // key.
+            if (value.length() > MAX_BYTES_WITHOUT_LONG_KEY
+                    && rows.key().length() >= ShortenedKeys.HEAD_BYTES)
+                throw SqlException.unsupported("reading a long key at a shard");
             if (ChunkedValue.anyIn(value)) leaveOutChunks();
             if (value.at(0) == ValueEncoding.ROW_FORMAT) {
                 findColumns();

@@ -23,7 +23,7 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
     }
 
     public boolean isInfix(String symbol) {
-        return operands.size() == 2 && function.name().equals(symbol) && !function.takesShapes();
+        return operands.size() == 2 && function.name().equals(symbol) && !function.hasOwnOrder();
     }
 
     @Override

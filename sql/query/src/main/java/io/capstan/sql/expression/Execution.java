@@ -36,6 +36,11 @@ public final class Execution {
         this.slots = new @Nullable Object[slotCount];
     }
 
+    /// With the same parameters, for the statement that runs now.
+    public Execution inPresentStatement() {
+        return new Execution(context, parameters, slots.length);
+    }
+
     public StatementContext context() {
         return context;
     }

@@ -150,12 +150,12 @@ public final class Implication {
                             true);
             case Call call
                     when call.operands().size() == 2
-                            && !call.function().takesShapes()
+                            && !call.function().hasOwnOrder()
                             && OPERATORS.contains(call.function().name()) ->
                     comparison(call, expected).orElse(new Other(call, expected));
             case ArrayComparison list
                     when OPERATORS.contains(list.operator().name())
-                            && !list.operator().takesShapes() ->
+                            && !list.operator().hasOwnOrder() ->
                     list(list, expected).orElse(new Other(list, expected));
             default -> new Other(condition, expected);
         };

@@ -16,7 +16,7 @@ record Comparison(Expression subject, String operator, Expression value) {
     static @Nullable Comparison of(Expression condition, BitSet own) {
         if (!(condition instanceof Call call) || call.operands().size() != 2) return null;
         int index = OPERATORS.indexOf(call.function().name());
-        if (index < 0 || call.function().takesShapes()) return null;
+        if (index < 0 || call.function().hasOwnOrder()) return null;
         Expression left = call.operands().getFirst();
         Expression right = call.operands().getLast();
         boolean leftIsOwn = Expressions.slots(left).intersects(own);

@@ -80,7 +80,7 @@ record Selectivity(Planner planner, Estimator estimator, BitSet own) {
                     tried(condition, test.negated() ? 1 - RARE : RARE);
             case ArrayComparison list
                     when list.operator().name().equals(list.all() ? "<>" : "=")
-                            && !list.operator().takesShapes() ->
+                            && !list.operator().hasOwnOrder() ->
                     list.all() ? present(list.left()) - membership(list) : membership(list);
             case Call call
                     when call.isInfix("=")

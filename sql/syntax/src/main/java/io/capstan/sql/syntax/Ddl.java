@@ -1,6 +1,7 @@
 package io.capstan.sql.syntax;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A statement that changes the schema.
@@ -78,7 +79,16 @@ public sealed interface Ddl extends Statement {
             implements Ddl {}
 
     /// CREATE DATABASE.
-    record CreateDatabase(String name, List<Option> options) implements Ddl {}
+    record CreateDatabase(String name, List<Option> options) implements Ddl {
+        /// The database to copy. PostgreSQL's own two templates are empty.
+        public Optional<String> template() {
+            return options.stream()
+                    .filter(option -> option.name().equals("template"))
+                    .findFirst()
+                    .map(Option::value)
+                    .filter(source -> !source.matches("(?i)template[01]"));
+        }
+    }
 
     /// ALTER TABLE, except RENAME TO; and ALTER INDEX with SET or RESET.
     record AlterTable(

@@ -80,7 +80,7 @@ final class CollatedCalls {
                 };
     }
 
-    private static boolean holds(String operator, int order) {
+    static boolean holds(String operator, int order) {
         return operator.contains(order < 0 ? "<" : order == 0 ? "=" : ">");
     }
 

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class FunctionCatalog {
     private final List<FunctionDefinition> definitions;
     private final Map<String, List<FunctionDefinition>> byName;
     private final @Nullable Collation defaultCollation;
+    private final boolean hasCurrentRules;
 
     private final boolean isForPrintedText;
 
@@ -38,6 +40,7 @@ public final class FunctionCatalog {
         this.isForPrintedText = isForPrintedText;
         byName = new LinkedHashMap<>();
         defaultCollation = null;
+        hasCurrentRules = false;
         this.definitions =
                 base == null
                         ? List.copyOf(additions)
@@ -51,7 +54,9 @@ public final class FunctionCatalog {
                     .add(definition);
     }
 
-    private FunctionCatalog(FunctionCatalog same, Collation defaultCollation) {
+    private FunctionCatalog(
+            FunctionCatalog same, @Nullable Collation defaultCollation, boolean hasCurrentRules) {
+        this.hasCurrentRules = hasCurrentRules;
         definitions = same.definitions;
         byName = same.byName;
         base = same.base;
@@ -60,8 +65,20 @@ public final class FunctionCatalog {
     }
 
     /// For a database with this collation. Call it after all additions.
-    public FunctionCatalog withDefault(@Nullable Collation collation) {
-        return collation == null ? this : new FunctionCatalog(this, collation);
+    public FunctionCatalog forDatabase(@Nullable Collation collation, boolean withCurrentRules) {
+        return new FunctionCatalog(this, collation, withCurrentRules);
+    }
+
+    public boolean hasCurrentRules() {
+        return hasCurrentRules;
+    }
+
+    /// The type by which values of this one sort. It differs only for `jsonb`, whose strings follow
+    /// the database's locale.
+    public SqlType sortType(SqlType type) {
+        return hasCurrentRules && defaultCollation != null && type.kind() == TypeKind.JSONB
+                ? type.withStoredCollation(defaultCollation)
+                : type;
     }
 
     /// Null if the database sorts by code point.
@@ -175,6 +192,11 @@ public final class FunctionCatalog {
     }
 
     private ResolvedCall resolve(FunctionDefinition definition, List<SqlType> arguments) {
+        ResolvedCall call = withCollations(definition, arguments);
+        return hasCurrentRules ? CurrentTextRules.apply(call, defaultCollation) : call;
+    }
+
+    private ResolvedCall withCollations(FunctionDefinition definition, List<SqlType> arguments) {
         ResolvedCall call = TypeBinding.resolve(definition, arguments);
         if (defaultCollation == null) return call;
         // A literal that becomes a name has the collation of names, which prevails.

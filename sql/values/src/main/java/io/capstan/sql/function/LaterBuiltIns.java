@@ -1,5 +1,6 @@
 package io.capstan.sql.function;
 
+import io.capstan.core.format.Feature;
 import io.capstan.sql.type.TypeNames;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -32,6 +33,18 @@ public final class LaterBuiltIns {
                     xmlparse xmlserialize
                     """);
 
+    /// Those that release 0.4 lacked too.
+    private static final Set<String> FUNCTIONS_OF_0_5 =
+            words(
+                    """
+                    pg_available_extension_versions pg_available_extensions pg_stat_get_analyze_count
+                    pg_stat_get_autoanalyze_count pg_stat_get_dead_tuples pg_stat_get_last_analyze_time
+                    pg_stat_get_last_autoanalyze_time pg_stat_get_last_autovacuum_time
+                    pg_stat_get_last_vacuum_time pg_stat_get_live_tuples pg_stat_get_mod_since_analyze
+                    pg_stat_get_numscans pg_stat_get_tuples_deleted pg_stat_get_tuples_inserted
+                    pg_stat_get_tuples_updated
+                    """);
+
     private static final Set<String> RELATIONS =
             words(
                     """
@@ -56,7 +69,14 @@ public final class LaterBuiltIns {
     }
 
     public static boolean hasAllFunctions(String name) {
-        return FUNCTIONS.contains(name);
+        return FUNCTIONS.contains(name) || FUNCTIONS_OF_0_5.contains(name);
+    }
+
+    /// What a stored definition with this later function needs.
+    public static Feature featureOf(String function) {
+        return FUNCTIONS_OF_0_5.contains(function)
+                ? Feature.STATISTICS_FUNCTIONS
+                : Feature.LATER_FUNCTIONS;
     }
 
     public static boolean hasRelation(String name) {

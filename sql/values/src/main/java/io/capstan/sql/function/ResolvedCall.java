@@ -117,8 +117,10 @@ public record ResolvedCall(
         return type != null && ofCitext ? type.identity().schema() + "." : "";
     }
 
-    /// The `=` and `<` of geometric values compare sizes, so plans must not hash or order by them.
-    public boolean takesShapes() {
+    /// The `=` and `<` of geometric values compare sizes, and `jsonb` may compare by a locale.
+    /// Plans must not hash or order by them.
+    public boolean hasOwnOrder() {
+        if (definition.body() instanceof CurrentTextRules.JsonOrder) return true;
         return !argumentTypes.isEmpty() && argumentTypes.getFirst().category() == 'G';
     }
 

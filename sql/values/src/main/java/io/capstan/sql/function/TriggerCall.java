@@ -14,7 +14,13 @@ public record TriggerCall(
         String operation,
         @Nullable RecordValue oldRow,
         @Nullable RecordValue newRow,
-        List<TransitionTable> transitionTables) {
+        List<TransitionTable> transitionTables,
+        SystemValues systemValues) {
+    /// Gives a system column of the old or the new row, such as `xmin`.
+    public interface SystemValues {
+        @Nullable Object get(boolean ofNewRow, String column);
+    }
+
     /// What is the same for all firings. `timing` is `BEFORE`, `AFTER` or `INSTEAD OF`.
     ///
     /// @param rowType that of the table's whole rows

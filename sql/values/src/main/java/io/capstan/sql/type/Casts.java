@@ -64,6 +64,9 @@ public final class Casts {
             return null;
         if (from.category() == 'N' && to.category() == 'N')
             return NumberCasts.find(from.kind(), to.kind());
+        // For pg_current_xact_id(), which is a bigint here.
+        if (from.is(SqlType.INT8) && to.is(SqlType.XID))
+            return Conversion.immutable(EXPLICIT, value -> RowVersions.ofNumber((Long) value));
         if (from.is(SqlType.INT4) && to.is(SqlType.CHAR))
             return Conversion.immutable(EXPLICIT, value -> SingleBytes.ofInteger((Long) value));
         return switch (from.kind()) {

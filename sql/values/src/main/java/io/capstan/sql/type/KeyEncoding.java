@@ -93,7 +93,7 @@ public final class KeyEncoding {
             case JSON ->
                     value instanceof JsonArray array && array.items().isEmpty()
                             ? out.u8(JSON_EMPTY_DOCUMENT)
-                            : json(out, (Json) value);
+                            : json(out, (Json) value, type.collation());
             case HANDLED -> TypeHandlers.writeKey(out, type, value);
             case ARRAY -> array(out, type.element(), (ArrayValue) value);
             case RECORD -> record(out, (RecordValue) value);
@@ -164,19 +164,28 @@ public final class KeyEncoding {
         return out.u8(END);
     }
 
-    private static WireWriter json(WireWriter out, Json json) {
+    private static WireWriter jsonText(WireWriter out, String text, @Nullable Collation collation) {
+        return collation == null
+                ? text(out, text)
+                : CollatedText.writeKey(out, SqlType.TEXT.withCollation(collation), text);
+    }
+
+    /// Only sorts have a collation here, and no stored key.
+    private static WireWriter json(WireWriter out, Json json, @Nullable Collation collation) {
         switch (json) {
             case Json.Null _ -> out.u8(JSON_NULL);
-            case Json.Text(String value) -> text(out.u8(JSON_STRING), value);
+            case Json.Text(String value) -> jsonText(out.u8(JSON_STRING), value, collation);
             case Json.Numeric(BigDecimal value) -> numeric(out.u8(JSON_NUMBER), value);
             case Json.Bool(boolean value) -> out.u8(JSON_BOOLEAN).bool(value);
             case JsonArray array -> {
                 integer(out.u8(JSON_ARRAY), array.items().size());
-                for (Json item : array.items()) json(out, item);
+                for (Json item : array.items()) json(out, item, collation);
             }
             case JsonObject object -> {
                 integer(out.u8(JSON_OBJECT), object.members().size());
-                object.members().forEach((key, value) -> json(text(out, key), value));
+                object.members()
+                        .forEach((key, value) ->
+                                json(jsonText(out, key, collation), value, collation));
             }
         }
         return out;

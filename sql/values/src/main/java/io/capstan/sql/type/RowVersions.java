@@ -2,12 +2,15 @@ package io.capstan.sql.type;
 
 import io.capstan.core.Bytes;
 
-/// The values of `xmin`. A transaction stores one number in all rows that it writes. It computes
-/// that alone, so the numbers have no order, and two are equal by a chance of one in 2^31. They fit
-/// an `integer`, because some drivers send them as that.
+/// The values of `xmin`. A transaction stores one number in all rows that it writes. It is the
+/// lower half of its `txid_current()`. Most transactions never ask for that, and choose theirs by
+/// chance, so two are equal by a chance of one in 2^31. They fit an `integer`, because some drivers
+/// send them as that.
 public final class RowVersions {
     /// Lower ones are special in PostgreSQL.
     private static final long FIRST = 3;
+
+    private static final long LOWER_HALF = 0xFFFF_FFFFL;
 
     private RowVersions() {}
 
@@ -23,5 +26,24 @@ public final class RowVersions {
     /// learned of the upgrade.
     public static long ofContent(Bytes row) {
         return of(Tids.hash(row), 0);
+    }
+
+    /// The first transaction number above `last` that ends in this version.
+    public static long numberAbove(long last, long version) {
+        return last + 1 + ((version - last - 1) & LOWER_HALF);
+    }
+
+    /// The next transaction number that ends in any version. Numbers follow the clock, so that a
+    /// restored database does not repeat those that its rows have.
+    public static long nextNumber(long last, long unixMicros) {
+        long next =
+                Math.max(
+                        last + 1,
+                        (unixMicros >>> 31) << Integer.SIZE | (unixMicros & Integer.MAX_VALUE));
+        return (int) next >= FIRST ? next : numberAbove(next, FIRST);
+    }
+
+    public static long ofNumber(long transactionNumber) {
+        return transactionNumber & LOWER_HALF;
     }
 }

@@ -12,6 +12,7 @@ public enum TypeCodec implements Codec<SqlType> {
     public static boolean supports(SqlType type) {
         TypeKind kind = type.withoutDomains().kind();
         return type.scalar().representation() != Representation.COLLATED
+                && (kind != TypeKind.JSONB || type.collation() == null)
                 && kind != TypeKind.RECORD
                 && kind != TypeKind.ARRAY_DOMAIN;
     }

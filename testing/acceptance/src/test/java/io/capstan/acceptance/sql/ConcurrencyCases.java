@@ -110,13 +110,13 @@ abstract class ConcurrencyCases {
     }
 
     @Test
-    void aSchemaChangeFailsOnlySerializableWritersThatUsedItsTable() throws SQLException {
+    void aTruncationWaitsOnlyForTransactionsThatUsedItsTable() throws SQLException {
         run(one, "begin isolation level serializable; update t set v = 1");
         run(two, "truncate log");
         assertThat(outcome(one, "commit")).isEmpty();
         run(one, "begin isolation level serializable; table log; update t set v = 2");
-        run(two, "truncate log");
-        assertThat(outcome(one, "commit")).isEqualTo("40001");
+        assertThat(outcome(two, "set lock_timeout = 100; truncate log")).isEqualTo("55P03");
+        assertThat(outcome(one, "commit")).isEmpty();
     }
 
     @Test

@@ -150,25 +150,19 @@ abstract class MigrationCases {
     }
 
     @Test
-    void aKeyThatOnlyFitsWhenCompressedIsNamedBeforeTheCopy() throws SQLException {
+    void keysThatPostgresCompressesArrive() throws SQLException {
         source(
                 """
                 CREATE FUNCTION folded(text) RETURNS text IMMUTABLE RETURN lower($1);
                 CREATE TABLE fine (id int PRIMARY KEY, body text);
                 CREATE INDEX ON fine (md5(body)); CREATE INDEX ON fine (body) WHERE id < 7;
                 INSERT INTO fine VALUES (1, repeat('it''s', 900)), (7, repeat('x', 4800));
-                CREATE TABLE bad_plain (id int PRIMARY KEY, body text UNIQUE);
-                CREATE TABLE bad_folded (id int PRIMARY KEY, body text); CREATE INDEX ON bad_folded (folded(body));
-                CREATE TABLE bad_primary (id int, body text PRIMARY KEY);
-                INSERT INTO bad_plain TABLE fine; INSERT INTO bad_folded TABLE fine; INSERT INTO bad_primary TABLE fine
+                CREATE TABLE long_plain (id int PRIMARY KEY, body text UNIQUE);
+                CREATE TABLE long_folded (id int PRIMARY KEY, body text); CREATE INDEX ON long_folded (folded(body));
+                CREATE TABLE long_primary (id int, body text PRIMARY KEY);
+                INSERT INTO long_plain TABLE fine; INSERT INTO long_folded TABLE fine; INSERT INTO long_primary TABLE fine
                 """);
-        assertThat(migrate(ExitCode.FAILED, "--check"))
-                .contains(
-                        "found 3 problems",
-                        "bad_plain with id = 7",
-                        "bad_folded with id = 7",
-                        "bad_primary with ctid = '(0,2)'");
-        assertThat(migrate(ExitCode.OK, "--once", "--skip", "public.bad_*")).contains("equal:");
+        assertThat(migrate(ExitCode.OK, "--once")).contains("equal:");
         migrate(ExitCode.OK, "--abort");
     }
 

@@ -1,10 +1,20 @@
 package io.capstan.acceptance.sql;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.acceptance.OtherPrograms;
+import io.capstan.checker.io.PostgresServer;
+import io.capstan.sql.differential.Differences;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +81,25 @@ class SqlClientsIT {
         Migrations() {
             super(shared);
         }
+    }
+
+    /// Unlike the store in memory, a node has short paths and runs programs at its shards.
+    @Test
+    @Timeout(1200)
+    void statementsGetTheAnswersOfPostgres() throws Exception {
+        OtherPrograms.require("PostgreSQL", PostgresServer.isInstalled());
+        try (Connection connection = shared.connect(0)) {
+            SqlCluster.run(connection, "create database differential");
+        }
+        URI node = URI.create(shared.url(1));
+        assertThat(
+                        Differences.ofNode(
+                                new InetSocketAddress(node.getHost(), node.getPort()),
+                                "differential",
+                                2,
+                                500 * Integer.getInteger("capstan.rounds", 1),
+                                List.of("long-keys", "late-effects", "row-versions")))
+                .isEmpty();
     }
 
     @Nested

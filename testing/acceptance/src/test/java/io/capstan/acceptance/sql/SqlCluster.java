@@ -37,7 +37,7 @@ final class SqlCluster implements AutoCloseable {
         return url(0);
     }
 
-    private String url(int node) {
+    String url(int node) {
         return "postgresql://" + nodes.sqlAddresses().get(node) + "/capstan?user=capstan";
     }
 

@@ -14,6 +14,9 @@ public final class CatalogCache {
 
     private volatile Map<String, SqlCatalog> newest = new LinkedHashMap<>();
 
+    /// It also belongs to the node, and is used with every catalog.
+    final TransactionIds.Askers askers = new TransactionIds.Askers();
+
     SqlCatalog get(String database) {
         return newest.getOrDefault(database, SqlCatalog.INITIAL);
     }

@@ -50,7 +50,8 @@ public final class CatalogVerifier {
     /// The store has the rows that it has locked, so reading them needs no more checks than
     /// locking.
     List<@Nullable Bytes> getAll(TableDefinition table, List<Bytes> keys, Bytes rowPrefix) {
-        transaction.readTables.lockNear(table, keys.getFirst()); String keyspace = table.storage().keyspace().name();
+        transaction.readTables.lockNear(table, keys.getFirst());
+        String keyspace = table.storage().keyspace().name();
         if (!checks.trustsRows(table, keys, schema.committed()))
             return read(table, reader -> reader.getEntries(keyspace, keys, rowPrefix));
         needsNoCatalogRead = true;

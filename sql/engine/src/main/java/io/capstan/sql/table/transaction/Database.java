@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// commit independently of the session's own.
 public final class Database {
     /// As in PostgreSQL, smaller oids belong to built-in objects.
-    private static final int FIRST_ID = 16_384;
+    static final int FIRST_ID = 16_384;
 
     private static final int IDS_PER_RESERVATION = 64;
 
@@ -256,20 +256,8 @@ public final class Database {
         cache.offer(name, published);
     }
 
-    /// A number for `txid_current()`, larger than all earlier ones. It follows the clock, so that a
-    /// restored database does not repeat those that its rows have.
-    public long newTransactionNumber() {
-        store.require(Feature.SQL_OBJECTS, "the number of a transaction");
-        return computeSeparately(transaction -> {
-            Bytes last =
-                    transaction.lock(
-                            keyspace,
-                            StorageKeys.TRANSACTION_NUMBER,
-                            KvTransaction.LockMode.EXCLUSIVE);
-            long next = Math.max(last == null ? 1 : last.longAt(0) + 1, unixMicros());
-            transaction.put(keyspace, StorageKeys.TRANSACTION_NUMBER, Bytes.ofLong(next));
-            return next;
-        });
+    CatalogCache nodeCache() {
+        return cache;
     }
 
     private int reserveIds(KvTransaction transaction) {

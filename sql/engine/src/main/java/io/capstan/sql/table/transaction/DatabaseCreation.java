@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.store.Keyspace;
@@ -11,9 +12,9 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/// Creates a database that has rows from the start, for its locale or owner. No transaction can
-/// create a keyspace, so the rows go into a **draft**: a keyspace with a unique name that no
-/// database can have. One atomic rename makes it the database.
+/// Creates a database that has rows from the start, for its locale, owner or template. No
+/// transaction can create a keyspace, so the rows go into a **draft**: a keyspace with a unique
+/// name that no database can have. One atomic rename makes it the database.
 ///
 /// Invariant: a database has all of these rows or does not exist, wherever its creator stops.
 public final class DatabaseCreation {
@@ -23,21 +24,45 @@ public final class DatabaseCreation {
     private DatabaseCreation() {}
 
     /// `through` is the database of the session that asks.
-    public static void run(Database through, String name, long random, Consumer<Database> fill) {
+    public static void run(
+            Database through,
+            String name,
+            long random,
+            Duration extraTime,
+            Consumer<Database> fill) {
         KvDatabase store = through.store();
-        Database draft = through.uncached(KeyspaceNames.draft(through.unixMicros(), random));
+        Database draft =
+                through.uncached(
+                        KeyspaceNames.draft(
+                                through.unixMicros() + extraTime.toMillis() * 1000, random));
         Database.create(store, draft.name());
-        fill.accept(draft);
+        try {
+            fill.accept(draft);
+        } catch (SqlException error) {
+            Database.drop(store, draft.name());
+            throw error;
+        }
         PinnedKeyspace filled = pin(store, draft.keyspace());
         Bytes settings = filled.get(StorageKeys.SETTINGS);
         String main = KeyspaceNames.ofDatabase(name);
         if (!filled.rename(main)) {
-            filled.drop();
+            Database.drop(store, draft.name());
             throw DatabaseRename.duplicate(name);
         }
         // The rename also reports success if the cleaner has dropped the draft.
         if (!Objects.equals(settings, pin(store, main).get(StorageKeys.SETTINGS)))
             throw DatabaseRename.duplicate(name);
+    }
+
+    /// For a database without rows. Of several that create it at once, the one that writes its
+    /// first row succeeds.
+    public static void runWithoutDraft(KvDatabase store, String name) {
+        Database.create(store, name);
+        if (!store.compareAndSet(
+                KeyspaceNames.ofDatabase(name),
+                StorageKeys.TRANSACTION_NUMBER,
+                null,
+                Bytes.ofLong(0))) throw DatabaseRename.duplicate(name);
     }
 
     private static PinnedKeyspace pin(KvDatabase store, String keyspace) {

@@ -61,6 +61,14 @@ record KeyMoves(SqlTransaction transaction, TableDefinition table) {
         };
     }
 
+    boolean isMarked(Bytes key) {
+        return mayBeOutOfReach()
+                || transaction
+                        .database()
+                        .computeSeparately(
+                                separate -> separate.get(keyspace(), marker(key)) != null);
+    }
+
     private String keyspace() {
         return table.storage().keyspace().name();
     }

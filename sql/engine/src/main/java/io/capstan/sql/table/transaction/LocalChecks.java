@@ -130,9 +130,11 @@ public final class LocalChecks {
                         : !database.store().replicas().equals(KvReplicas.NONE));
     }
 
-    boolean usesCentralTable() { return usesCentral; }
+    boolean usesCentralTable() {
+        return usesCentral;
+    }
 
-boolean readsRegionally() {
+    boolean readsRegionally() {
         return !regional.isEmpty() && isPossible();
     }
 

@@ -15,7 +15,8 @@ import io.capstan.sql.store.Suspension;
 record PlannedScans(TransactionalRows rows, Bytes rowPrefix) implements ScanSource {
     @Override
     public KvPage scan(KvScan scan) {
-        SqlTransaction transaction = rows.transaction(); transaction.readTables.lockNear(rows.table(), scan.from());
+        SqlTransaction transaction = rows.transaction();
+        transaction.readTables.lockNear(rows.table(), scan.from());
         // A write of many rows would too often find one of them changed at its commit.
         if (transaction.skippedLocks().isOptimistic()
                 && !transaction.rowLocks().stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;

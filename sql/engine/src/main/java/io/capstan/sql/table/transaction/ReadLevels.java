@@ -87,7 +87,8 @@ public final class ReadLevels {
     }
 
     private void beginAgain(boolean inThePast) {
-        transaction.tableLocks.ended(store); store.replace(begin(inThePast));
+        transaction.tableLocks.ended(store);
+        store.replace(begin(inThePast));
         store.freshness().cover(transaction::readableKeyspaces);
     }
 
@@ -256,9 +257,11 @@ public final class ReadLevels {
     }
 
     /// Whether the statement waits for the leaders as long as it takes.
-boolean readsAtLeaders() { return route == ReadRoute.LEADERS && !hasPastSnapshot; }
+    boolean readsAtLeaders() {
+        return route == ReadRoute.LEADERS && !hasPastSnapshot;
+    }
 
-boolean readsAtReplicas(TableDefinition table) {
+    boolean readsAtReplicas(TableDefinition table) {
         return attempt != null
                 && hasSnapshots(table)
                 && (chosen() != null || weakTables.contains(table));

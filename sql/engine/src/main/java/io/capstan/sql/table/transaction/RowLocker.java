@@ -93,6 +93,10 @@ public final class RowLocker {
         if (!table.storage().isTemporary()) store.confirmLocks(table.storage().keyspace().name());
     }
 
+    public boolean mayEverHaveMoved(TableDefinition table, Bytes key) {
+        return TableVersionRow.existsFor(table) && new KeyMoves(transaction, table).isMarked(key);
+    }
+
     /// See [KeyMoves#watch]. Above READ COMMITTED the lock of a moved row fails by itself.
     public Predicate<Bytes> watchMoves(TableDefinition table, List<Bytes> keys) {
         if (isolation != Isolation.READ_COMMITTED

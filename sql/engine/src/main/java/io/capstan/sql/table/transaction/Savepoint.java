@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /// A state to which a [SqlTransaction] can return.
 public final class Savepoint {
     final UncommittedWrites.Mark writes;
-    final int dependencies; final int readTables;
+    final int dependencies;
+    final int readTables;
     final boolean hadTableLocks;
     final SqlCatalog base;
     final @Nullable SqlCatalog edited;
@@ -17,7 +18,8 @@ public final class Savepoint {
     Savepoint(SqlTransaction transaction) {
         writes = transaction.pending.mark();
         dependencies = transaction.checks.written().size();
-        readTables = transaction.readTables.count(); base = transaction.schema().committed();
+        readTables = transaction.readTables.count();
+        base = transaction.schema().committed();
         edited = transaction.schema().edited();
         hadTableLocks = !transaction.tableLocks.isEmpty();
     }

@@ -45,7 +45,8 @@ public final class SchemaChange {
     private final TableLocks locks;
     private final LoadHeartbeat heartbeat;
     private final Set<Integer> fencedOids = new TreeSet<>();
-    private final Set<Integer> onlineOids = new TreeSet<>(); private final Set<Integer> readableOids = new TreeSet<>();
+    private final Set<Integer> onlineOids = new TreeSet<>();
+    private final Set<Integer> readableOids = new TreeSet<>();
     private final Map<Integer, String> newStorage = new LinkedHashMap<>();
     private final Set<Integer> recordedAsGarbage = new TreeSet<>();
     private final Map<Integer, Bytes> highestLoadedKeys = new LinkedHashMap<>();
@@ -177,10 +178,13 @@ public final class SchemaChange {
     }
 
     /// Call it before [#excludeWriters] if the change will need this lock: otherwise it would
-/// deadlock with a reader that writes next.
-public void excludeReaders(TableDefinition table) { if (locks.mode(table.oid()) != TableLockMode.ACCESS_EXCLUSIVE) lock(table, TableLockMode.ACCESS_EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE); }
+    /// deadlock with a reader that writes next.
+    public void excludeReaders(TableDefinition table) {
+        if (locks.mode(table.oid()) != TableLockMode.ACCESS_EXCLUSIVE)
+            lock(table, TableLockMode.ACCESS_EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE);
+    }
 
-/// Keeps other schema changes away from the table, but not its writers.
+    /// Keeps other schema changes away from the table, but not its writers.
     public void reserve(TableDefinition table) {
         lock(table, TableLockMode.SHARE_UPDATE_EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE);
     }
@@ -216,9 +220,11 @@ public void excludeReaders(TableDefinition table) { if (locks.mode(table.oid()) 
     }
 
     /// Lets others read a materialized view while it gets new rows.
-public void keepReaders(TableDefinition view) { readableOids.add(view.oid()); }
+    public void keepReaders(TableDefinition view) {
+        readableOids.add(view.oid());
+    }
 
-public boolean keepsWriters(int tableOid) {
+    public boolean keepsWriters(int tableOid) {
         return onlineOids.contains(tableOid);
     }
 
@@ -228,7 +234,8 @@ public boolean keepsWriters(int tableOid) {
         SchemaLocks.modesFor(changes.from(base))
                 .forEach((oid, mode) ->
                         locks.lock(
-                                (RelationDefinition) base.entry(oid).orElseThrow(), readableOids.contains(oid) ? TableLockMode.EXCLUSIVE : mode,
+                                (RelationDefinition) base.entry(oid).orElseThrow(),
+                                readableOids.contains(oid) ? TableLockMode.EXCLUSIVE : mode,
                                 TableLocks.Wait.ALONE_IF_POSSIBLE));
     }
 

@@ -32,7 +32,8 @@ public final class SqlTransaction {
     final SchemaChecks checks;
     final TableLocks tableLocks;
     final TableDependencies dependencies;
-    final UncommittedWrites pending; final ReadTables readTables;
+    final UncommittedWrites pending;
+    final ReadTables readTables;
     private final Database database;
     private final KvTransaction store;
     private final ReadLevels levels;
@@ -78,7 +79,8 @@ public final class SqlTransaction {
                         isolation == Isolation.READ_COMMITTED);
         this.reads = new StatementReads(database.waitLimit());
         this.verifier = new CatalogVerifier(this);
-        this.protection = new TableProtection(this); this.readTables = new ReadTables(this, !readOnly);
+        this.protection = new TableProtection(this);
+        this.readTables = new ReadTables(this, !readOnly);
         this.rowLocks = new RowLocker(this);
         this.nested = new NestedSnapshots(this);
         this.pending = new UncommittedWrites(this);
@@ -189,9 +191,11 @@ public final class SqlTransaction {
         return protection;
     }
 
-    public ReadTables readTables() { return readTables; }
+    public ReadTables readTables() {
+        return readTables;
+    }
 
-public RowLocker rowLocks() {
+    public RowLocker rowLocks() {
         return rowLocks;
     }
 
@@ -414,7 +418,8 @@ public RowLocker rowLocks() {
     public void rollbackTo(Savepoint savepoint) {
         pending.rollbackTo(savepoint.writes);
         schema.rollbackTo(savepoint.base, savepoint.edited);
-        checks.keepFirstWritten(savepoint.dependencies); readTables.keepFirst(savepoint.readTables);
+        checks.keepFirstWritten(savepoint.dependencies);
+        readTables.keepFirst(savepoint.readTables);
     }
 
     /// ROLLBACK TO SAVEPOINT. The store can release table locks only all together, so they stay if

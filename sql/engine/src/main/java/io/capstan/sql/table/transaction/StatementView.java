@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.RowLock;
@@ -57,6 +58,7 @@ public final class StatementView {
     private @Nullable Map<Integer, Long> unreadBytes;
 
     private final Set<Integer> usedTableOids = new TreeSet<>();
+    private @Nullable Set<Long> changedLargeObjects;
 
     /// For an outermost statement.
     public StatementView() {
@@ -162,6 +164,21 @@ public final class StatementView {
     public boolean isUsedAround(int tableOid) {
         return enclosing != null
                 && (enclosing.isUsed(tableOid) || enclosing.isUsedAround(tableOid));
+    }
+
+    public void changesLargeObject(long oid) {
+        if (changedLargeObjects == null) changedLargeObjects = new TreeSet<>();
+        changedLargeObjects.add(oid);
+        if (enclosing != null) enclosing.changesLargeObject(oid);
+    }
+
+    /// The statement would have to see its earlier bytes, which nobody keeps.
+    public void requireUnchangedLargeObject(long oid) {
+        if (changedLargeObjects != null && changedLargeObjects.contains(oid))
+            throw SqlException.unsupported(
+                            "reading large object " + oid + " in the statement that has changed it")
+                    .withHint("Read it in a statement of its own.");
+        if (sharesView && enclosing != null) enclosing.requireUnchangedLargeObject(oid);
     }
 
     /// The statement has read all its rows.

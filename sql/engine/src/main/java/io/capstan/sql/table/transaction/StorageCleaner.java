@@ -78,18 +78,24 @@ public final class StorageCleaner {
 
     /// Returns whether nothing is left for a later run.
     public boolean run() {
+        return run(false);
+    }
+
+    /// If it `searches`, it first looks for [UnrecordedStorage].
+    public boolean run(boolean searches) {
         boolean allDue = database.computeSeparately(this::releaseRetired);
-        return removeGarbage(true) && allDue;
+        return removeGarbage(true, searches) && allDue;
     }
 
     /// Returns whether all is removed. It stops while a schema change runs, because that may be
     /// loading recorded storage, and during a restore or rename.
     public boolean removeGarbage() {
-        return removeGarbage(false);
+        return removeGarbage(false, true);
     }
 
-    private boolean removeGarbage(boolean inBackground) {
+    private boolean removeGarbage(boolean inBackground, boolean searches) {
         try {
+            if (searches) new UnrecordedStorage(database).record(!inBackground);
             while (!database.computeSeparately(this::records).isEmpty())
                 remove(database.computeSeparately(separate -> claim(separate, inBackground)));
             return true;

@@ -4,6 +4,7 @@ import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,24 +49,23 @@ public final class StoredLocale {
                             separate, new CatalogLock(database, separate).acquireVersion());
             if (DatabaseLocale.of(found).equals(locale)) return;
             var _ = CatalogDifference.write(database, separate, found, found.with(locale));
-            new StoredSettings(database.name())
-                    .change(
-                            separate,
-                            entries ->
-                                    entries.addAll(
-                                            List.of(
-                                                    new StoredSettings.Entry(
-                                                            ROLE,
-                                                            "lc_collate",
-                                                            locale.sortLocale()),
-                                                    new StoredSettings.Entry(
-                                                            ROLE,
-                                                            "lc_ctype",
-                                                            locale.characterLocale()),
-                                                    new StoredSettings.Entry(
-                                                            ROLE,
-                                                            "icu_locale",
-                                                            locale.icuLocale()))));
+            writeCopy(database, separate, locale);
         });
+    }
+
+    static void writeCopy(Database database, KvTransaction transaction, DatabaseLocale locale) {
+        if (locale.equals(DatabaseLocale.CODE_POINTS)) return;
+        new StoredSettings(database.name())
+                .change(
+                        transaction,
+                        entries ->
+                                entries.addAll(
+                                        List.of(
+                                                new StoredSettings.Entry(
+                                                        ROLE, "lc_collate", locale.sortLocale()),
+                                                new StoredSettings.Entry(
+                                                        ROLE, "lc_ctype", locale.characterLocale()),
+                                                new StoredSettings.Entry(
+                                                        ROLE, "icu_locale", locale.icuLocale()))));
     }
 }

@@ -68,12 +68,18 @@ final class TableDependencies {
     }
 
     /// The same for a reader. Any lock keeps ACCESS EXCLUSIVE out.
-boolean protectRead(RelationDefinition relation, Bytes key, KvTransaction store) {
- if (tableLocks.mode(relation.oid()) != null || tableLocks.share(relation, key, TableLockMode.ACCESS_SHARE, store) != KvLocks.Sharing.REFUSED) return false;
- tableLocks.lock(relation, TableLockMode.ACCESS_SHARE, kindOfWait());
- return true; }
+    boolean protectRead(RelationDefinition relation, Bytes key, KvTransaction store) {
+        if (tableLocks.mode(relation.oid()) != null
+                || tableLocks.share(relation, key, TableLockMode.ACCESS_SHARE, store)
+                        != KvLocks.Sharing.REFUSED) return false;
+        tableLocks.lock(relation, TableLockMode.ACCESS_SHARE, kindOfWait());
+        return true;
+    }
 
-void releaseUnneeded(ReadTables read) { tableLocks.unshareUnless(oid -> checks.written().stream().anyMatch(row -> row.tableOid() == oid), read::contains);
+    void releaseUnneeded(ReadTables read) {
+        tableLocks.unshareUnless(
+                oid -> checks.written().stream().anyMatch(row -> row.tableOid() == oid),
+                read::contains);
     }
 
     /// From now on each table is locked at once, because a schema change cannot repeat a statement

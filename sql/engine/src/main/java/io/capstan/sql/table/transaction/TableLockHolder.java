@@ -50,7 +50,9 @@ final class TableLockHolder {
 
         @Override
         public List<Bytes> keys() {
-            if (mode == TableLockMode.ACCESS_SHARE) return place.keys(oid, READERS); boolean writes = mode == TableLockMode.ROW_EXCLUSIVE; return IntStream.concat(
+            if (mode == TableLockMode.ACCESS_SHARE) return place.keys(oid, READERS);
+            boolean writes = mode == TableLockMode.ROW_EXCLUSIVE;
+            return IntStream.concat(
                             IntStream.range(0, writes ? WRITER_KEYS : 0), IntStream.of(ROW_LOCKERS))
                     .boxed()
                     .flatMap(number -> place.keys(oid, number).stream())
@@ -100,20 +102,25 @@ final class TableLockHolder {
     }
 
     private boolean lockFirstKeys(int oid, @Nullable TableLockMode held, TableLockMode mode) {
- if (mode == TableLockMode.ACCESS_SHARE) return lock(oid, READERS, LockMode.SHARED);
- if (mode == TableLockMode.ACCESS_EXCLUSIVE) return excludeEverybody(oid, held == null);
- return lock(oid, ROW_LOCKERS, mode == TableLockMode.EXCLUSIVE ? LockMode.EXCLUSIVE : LockMode.SHARED); }
+        if (mode == TableLockMode.ACCESS_SHARE) return lock(oid, READERS, LockMode.SHARED);
+        if (mode == TableLockMode.ACCESS_EXCLUSIVE) return excludeEverybody(oid, held == null);
+        return lock(
+                oid,
+                ROW_LOCKERS,
+                mode == TableLockMode.EXCLUSIVE ? LockMode.EXCLUSIVE : LockMode.SHARED);
+    }
 
-/// A reader may write next. So this gives the row lockers' key back while it waits for readers.
-private boolean excludeEverybody(int oid, boolean holdsNothing) {
- if (holdsNothing) {
-   if (!lock(oid, ROW_LOCKERS, LockMode.EXCLUSIVE)) return false;
-   if (lock(place.keys(oid, READERS), LockMode.EXCLUSIVE, false)) return true;
-   transaction.locks().undo(place.keyspace(), place.keys(oid, ROW_LOCKERS));
- }
- return lock(oid, READERS, LockMode.EXCLUSIVE) && lock(oid, ROW_LOCKERS, LockMode.EXCLUSIVE); }
+    /// A reader may write next. So this gives the row lockers' key back while it waits for readers.
+    private boolean excludeEverybody(int oid, boolean holdsNothing) {
+        if (holdsNothing) {
+            if (!lock(oid, ROW_LOCKERS, LockMode.EXCLUSIVE)) return false;
+            if (lock(place.keys(oid, READERS), LockMode.EXCLUSIVE, false)) return true;
+            transaction.locks().undo(place.keyspace(), place.keys(oid, ROW_LOCKERS));
+        }
+        return lock(oid, READERS, LockMode.EXCLUSIVE) && lock(oid, ROW_LOCKERS, LockMode.EXCLUSIVE);
+    }
 
-/// For a holder of SHARE that is about to release it: whether it is the last one.
+    /// For a holder of SHARE that is about to release it: whether it is the last one.
     boolean isOnlyHolder(int oid) {
         place = LockPlace.ofFirstShard(database.keyspace());
         return lock(place.keys(oid, MAINTENANCE), LockMode.EXCLUSIVE, false);
@@ -130,12 +137,14 @@ private boolean excludeEverybody(int oid, boolean holdsNothing) {
         List<Bytes> keys = new ArrayList<>(place.keys(oid, MAINTENANCE));
         if (inOneRequest) keys.addAll(place.keys(oid, 0));
         return lock(keys, LockMode.EXCLUSIVE, waits)
-                && (hasWriterKey || inOneRequest || lock(oid, 0, LockMode.EXCLUSIVE))
-                ;
+                && (hasWriterKey || inOneRequest || lock(oid, 0, LockMode.EXCLUSIVE));
     }
 
     private boolean lockAllWriterKeys(int oid) {
-        return lock(new UserKeys(place, oid, TableLockMode.ROW_EXCLUSIVE).keys(), LockMode.SHARED, waits);
+        return lock(
+                new UserKeys(place, oid, TableLockMode.ROW_EXCLUSIVE).keys(),
+                LockMode.SHARED,
+                waits);
     }
 
     private boolean lockFreeWriterKey(int oid) {

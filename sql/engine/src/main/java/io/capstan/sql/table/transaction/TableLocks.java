@@ -1,6 +1,5 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.kernel.port.Readers;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
@@ -26,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The locks that the transaction of a session holds on tables and views, and its waits for them.
 ///
-/// LOCK TABLE and schema changes take them. Readers and writers [share][#share] those of their node,
-/// and take their own only when that is refused or they meet a [fence][Fences]. Own locks outlast a
-/// transaction of the store that is repeated, so a writer that has waited once cannot be overtaken
-/// again.
+/// LOCK TABLE and schema changes take them. Readers and writers [share][#share] those of their
+/// node, and take their own only when that is refused or they meet a [fence][Fences]. Own locks
+/// outlast a transaction of the store that is repeated, so a writer that has waited once cannot be
+/// overtaken again.
 public final class TableLocks {
     /// A lock that is held or waited for.
     public record Entry(int oid, TableLockMode mode, boolean granted) {}
@@ -130,14 +129,20 @@ public final class TableLocks {
         return isRepeatable.getAsBoolean();
     }
 
-    /// Takes one of the three weakest modes together with the node's other sessions, without waiting
-    /// for a holder.
-    KvLocks.Sharing share(RelationDefinition relation, Bytes key, TableLockMode mode, KvTransaction transaction) { int oid = relation.oid();
+    /// Takes one of the three weakest modes together with the node's other sessions, without
+    /// waiting for a holder.
+    KvLocks.Sharing share(
+            RelationDefinition relation, Bytes key, TableLockMode mode, KvTransaction transaction) {
+        int oid = relation.oid();
         TableLockMode before = shared.get(oid);
-        if (before != null && before.compareTo(mode) >= 0)
-            return KvLocks.Sharing.HELD_THROUGHOUT;
+        if (before != null && before.compareTo(mode) >= 0) return KvLocks.Sharing.HELD_THROUGHOUT;
         sharer = transaction;
-        places.computeIfAbsent(oid, _ -> relation instanceof TableDefinition table ? new RegionalLocks(database).near(table, key) : LockPlace.ofFirstShard(database.keyspace()));
+        places.computeIfAbsent(
+                oid,
+                _ ->
+                        relation instanceof TableDefinition table
+                                ? new RegionalLocks(database).near(table, key)
+                                : LockPlace.ofFirstShard(database.keyspace()));
         KvLocks.Sharing result = transaction.locks().share(keysOf(oid, mode));
         if (result != KvLocks.Sharing.REFUSED) {
             shared.put(oid, mode);
@@ -153,18 +158,23 @@ public final class TableLocks {
     }
 
     private KvLocks.SharedKeys keysOf(int oid, TableLockMode mode) {
-        return new TableLockHolder.UserKeys(
-                Objects.requireNonNull(places.get(oid)), oid, mode);
+        return new TableLockHolder.UserKeys(Objects.requireNonNull(places.get(oid)), oid, mode);
     }
 
     void unshareUnless(IntPredicate isWritten, IntPredicate isRead) {
-for (int oid : List.copyOf(shared.keySet())) if (!isWritten.test(oid)) unshare(oid, isRead.test(oid)); }
+        for (int oid : List.copyOf(shared.keySet()))
+            if (!isWritten.test(oid)) unshare(oid, isRead.test(oid));
+    }
 
-private void unshare(int oid, boolean keepsReading) {
- if (keepsReading) shared.put(oid, TableLockMode.ACCESS_SHARE); else shared.remove(oid);
- publish(null); KvLocks locks = Objects.requireNonNull(sharer).locks();
- if (!keepsReading) locks.unshare(keysOf(oid, TableLockMode.ACCESS_SHARE));
- locks.unshare(keysOf(oid, TableLockMode.ROW_SHARE)); locks.unshare(keysOf(oid, TableLockMode.ROW_EXCLUSIVE)); }
+    private void unshare(int oid, boolean keepsReading) {
+        if (keepsReading) shared.put(oid, TableLockMode.ACCESS_SHARE);
+        else shared.remove(oid);
+        publish(null);
+        KvLocks locks = Objects.requireNonNull(sharer).locks();
+        if (!keepsReading) locks.unshare(keysOf(oid, TableLockMode.ACCESS_SHARE));
+        locks.unshare(keysOf(oid, TableLockMode.ROW_SHARE));
+        locks.unshare(keysOf(oid, TableLockMode.ROW_EXCLUSIVE));
+    }
 
     /// What a transaction of the store has shared ends with it.
     void ended(KvTransaction transaction) {
@@ -180,8 +190,13 @@ private void unshare(int oid, boolean keepsReading) {
     void lock(RelationDefinition relation, TableLockMode mode, Wait wait) {
         database.waitLimit().requireThread();
         TableLockMode sharedMode = shared.get(relation.oid());
-if (sharedMode == TableLockMode.ACCESS_SHARE ? mode == TableLockMode.ACCESS_EXCLUSIVE : sharedMode != null) {
-  lockOwn(relation, Objects.requireNonNull(sharedMode), Wait.AT_ONCE); unshare(relation.oid(), false); } lockOwn(relation, mode, wait);
+        if (sharedMode == TableLockMode.ACCESS_SHARE
+                ? mode == TableLockMode.ACCESS_EXCLUSIVE
+                : sharedMode != null) {
+            lockOwn(relation, Objects.requireNonNull(sharedMode), Wait.AT_ONCE);
+            unshare(relation.oid(), false);
+        }
+        lockOwn(relation, mode, wait);
     }
 
     /// To wait alone, a first statement fails with a conflict, and [waits][#prepareRepetition] once

@@ -35,7 +35,8 @@ public final class TableProtection {
     /// For a transaction that cannot be repeated: makes schema changes wait for its writes, as for
     /// those of a block.
     public void protectTables() {
-        protectsTables = true; transaction.readTables.lockFromNowOn();
+        protectsTables = true;
+        transaction.readTables.lockFromNowOn();
     }
 
     /// Empty where nobody needs to hear of removals, or the store cannot release single locks.
@@ -79,10 +80,12 @@ public final class TableProtection {
     }
 
     private void protect(TableDefinition stored, Bytes key) {
-        if (protectsTables && dependencies.protect(stored, key, store)) seeWhatHolderCommitted(); }
+        if (protectsTables && dependencies.protect(stored, key, store)) seeWhatHolderCommitted();
+    }
 
-/// After a wait for a table lock: starts the statement again, if that gives it a newer snapshot.
-void seeWhatHolderCommitted() {
+    /// After a wait for a table lock: starts the statement again, if that gives it a newer
+    /// snapshot.
+    void seeWhatHolderCommitted() {
         if (transaction.canRestartStatement() && tableLocks.mayRepeatStatement())
             throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the table was locked");
     }

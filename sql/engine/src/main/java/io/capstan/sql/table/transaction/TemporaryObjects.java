@@ -5,9 +5,11 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.SequenceCounter;
 import io.capstan.sql.memory.StatementMemory;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// Invariants
 /// 1. An entry is temporary exactly if its oid [says so][SchemaDefinition#isTemporary].
 /// 2. No permanent entry depends on a temporary one. A temporary one may depend on a permanent one,
-///    of which other sessions know nothing; it vanishes when that is dropped.
+///    of which other sessions know nothing; it goes when that is dropped, and the first statement
+///    that would have used it [fails][#requireNoneLostFor].
 public final class TemporaryObjects {
     /// With more entries, a statement fails with 54000.
     private static final int MAX_ENTRIES = 10_000;
@@ -47,6 +50,8 @@ public final class TemporaryObjects {
     private @Nullable SqlCatalog lastPermanent;
     private SqlCatalog combined = SqlCatalog.INITIAL;
     private int nextId = SchemaDefinition.TEMPORARY.oid() + 1;
+    private final Map<Integer, CatalogEntry> lost = new TreeMap<>();
+    private final Set<Integer> reportedAsLost = new TreeSet<>();
     private boolean beingEdited;
     private boolean needsCleaning;
 
@@ -83,9 +88,41 @@ public final class TemporaryObjects {
         if (entries.isEmpty()) return permanent;
         if (!permanent.equals(lastPermanent)) {
             combined = withoutOrphans(permanent.withAll(entries));
+            for (CatalogEntry entry : entries)
+                if (combined.entry(entry.oid()).isPresent()) lost.remove(entry.oid());
+                else if (!reportedAsLost.contains(entry.oid()) && lost.size() < MAX_ENTRIES)
+                    lost.put(entry.oid(), entry);
             lastPermanent = permanent;
         }
         return combined;
+    }
+
+    public boolean hasLostAny() {
+        return !lost.isEmpty();
+    }
+
+    /// Fails once if the relation was hidden by a lost one of its name, or has lost a trigger or
+    /// policy.
+    public void requireNoneLostFor(Relation relation) {
+        for (CatalogEntry entry : lost.values()) {
+            String name =
+                    entry instanceof RelationDefinition old
+                                    && old.name().equals(relation.name())
+                                    && !SchemaDefinition.isTemporary(relation.oid())
+                            ? old.name()
+                            : entry instanceof SchemaObject part
+                                            && part.parentOid() == relation.oid()
+                                    ? part.name()
+                                    : "";
+            if (name.isEmpty()) continue;
+            lost.remove(entry.oid());
+            reportedAsLost.add(entry.oid());
+            throw SqlErrors.of(
+                            SqlState.UNDEFINED_OBJECT,
+                            "temporary object \"%s\" is gone, because another session has dropped an object that it used",
+                            name)
+                    .withHint("Create it again, or repeat the statement to do without it.");
+        }
     }
 
     /// Keeps the temporary entries of an edited catalog, and returns the rest. That is `unchanged`
@@ -177,6 +214,8 @@ public final class TemporaryObjects {
 
     /// DISCARD TEMP, which a rollback undoes. The schema stays.
     public void discard() {
+        lost.clear();
+        reportedAsLost.clear();
         if (exist()) replace(List.of(SchemaDefinition.TEMPORARY));
     }
 

@@ -63,7 +63,8 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     }
 
     @Override
-    public KvPage scan(KvScan scan) { transaction.readTables.lockNear(table, scan.from());
+    public KvPage scan(KvScan scan) {
+        transaction.readTables.lockNear(table, scan.from());
         return transaction.verifier().read(table, store -> store.scan(scan));
     }
 

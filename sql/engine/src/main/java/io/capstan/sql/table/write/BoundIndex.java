@@ -6,6 +6,7 @@ import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.inverted.InvertedPart;
+import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.StoredExpression;
@@ -93,7 +94,12 @@ final class BoundIndex {
         if (!invertedParts.isEmpty()) return invertedEntries(values, pointer);
         boolean unique = definition.isUnique() && !(hasNull && definition.nullsDistinct());
         Bytes key = format.key(values);
-        return List.of(new Entry(this, unique ? key : key.concat(pointer), pointer, unique));
+        return List.of(
+                new Entry(
+                        this,
+                        unique ? key : ShortenedKeys.shorten(key.concat(pointer)),
+                        pointer,
+                        unique));
     }
 
     private List<Entry> invertedEntries(@Nullable Object[] values, Bytes pointer) {

@@ -15,6 +15,7 @@ import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.SqlType;
@@ -36,6 +37,7 @@ final class BoundTrigger {
     private final TriggerCall.Trigger described;
     private final List<String> updatedColumns;
     private final int rowWidth;
+    private final Relation relation;
     private final @Nullable BuiltInTrigger builtIn;
     private final @Nullable RowExpression condition;
     private final BoundStatement expressions;
@@ -64,6 +66,7 @@ final class BoundTrigger {
                         .map(Column::name)
                         .toList();
         rowWidth = relation.columns().size();
+        this.relation = relation;
         builtIn = BuiltInTrigger.withOid(definition.action().functionOid()).orElse(null);
         StatementBinder binder = StatementBinder.forDefinitions(names);
         StoredExpression stored = definition.condition();
@@ -142,7 +145,8 @@ final class BoundTrigger {
                         operation.name(),
                         record(change.before()),
                         record(change.after()),
-                        tables);
+                        tables,
+                        (ofNewRow, column) -> systemValue(change, ofNewRow, column));
         context.functions().checkInterrupt();
         if (builtIn != null) return BuiltInTriggers.call(builtIn, call, context);
         TransactionTriggers running = context.deferredChecks().triggers();
@@ -164,13 +168,27 @@ final class BoundTrigger {
                         Arrays.asList(LargeValue.loadAll(Arrays.copyOf(row, width()))));
     }
 
-    /// The visible columns of both rows, as a queue keeps them.
+    /// A row that is not stored yet has none of its own.
+    private @Nullable Object systemValue(RowChange change, boolean ofNewRow, String column) {
+        @Nullable Object[] row = ofNewRow ? change.after() : change.before();
+        if (row == null) return null;
+        if (!(relation instanceof StoredTable table))
+            throw SqlException.unsupported(column + " of the row of a view");
+        if (column.equals(Column.TABLEOID.name())) return (long) table.oid();
+        if (ofNewRow && definition.event().timing() != TriggerDefinition.Timing.AFTER)
+            throw SqlException.unsupported("NEW." + column + " in a BEFORE trigger");
+        if (column.equals(Column.CTID.name())) return table.tidOf(row);
+        table.requireVersions();
+        return row[width()];
+    }
+
+    /// Both rows, as a queue keeps them.
     @Nullable Object[] pack(RowChange change) {
         @Nullable Object[] first = change.before() != null ? change.before() : change.after();
         if (first == null) return new Object[0];
         boolean both = change.before() != null && change.after() != null;
-        @Nullable Object[] values = Arrays.copyOf(first, both ? 2 * width() : width());
-        if (both) System.arraycopy(change.after(), 0, values, width(), width());
+        @Nullable Object[] values = Arrays.copyOf(first, both ? 2 * rowWidth : rowWidth);
+        if (both) System.arraycopy(change.after(), 0, values, rowWidth, rowWidth);
         return values;
     }
 
@@ -180,7 +198,9 @@ final class BoundTrigger {
             case INSERT -> new RowChange(null, values);
             case DELETE, TRUNCATE -> new RowChange(values, null);
             case UPDATE ->
-                    new RowChange(values, Arrays.copyOfRange(values, width(), values.length));
+                    new RowChange(
+                            Arrays.copyOf(values, rowWidth),
+                            Arrays.copyOfRange(values, rowWidth, values.length));
         };
     }
 }

@@ -8,6 +8,7 @@ import io.capstan.sql.schema.WriteOperation;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,7 @@ public final class DeferredChecks {
         return true;
     }
 
-    private boolean isDeferred(TableLink link, KeyCheck.Cause cause) {
+    boolean isDeferred(TableLink link, KeyCheck.Cause cause) {
         ForeignKey key = link.key();
         if (key.timing() == ForeignKey.Timing.NOT_DEFERRABLE
                 || cause == KeyCheck.Cause.RESTRICTED_PARENT_REMOVED) return false;
@@ -76,7 +77,7 @@ public final class DeferredChecks {
             WriteContext context) {
         if (!isDeferred(trigger.definition())) return false;
         context.requireUnrestricted("fire deferred trigger");
-        triggers.defer(trigger, operation, rows, context);
+        triggers.defer(trigger, operation, rows, count(), context);
         return true;
     }
 
@@ -91,7 +92,7 @@ public final class DeferredChecks {
 
     /// For the commit. What the triggers do stays deferred until they have all fired.
     public void runAll(WriteContext context) {
-        triggers.fire(_ -> true, context);
+        triggers.fire(_ -> true, count -> verifyBelow(count, _ -> true, context), context);
         setMode(List.of(), false, context);
     }
 
@@ -126,17 +127,24 @@ public final class DeferredChecks {
         modes = constraintOids.isEmpty() ? new TreeMap<>() : new TreeMap<>(modes);
         for (int oid : constraintOids.isEmpty() ? List.of(ALL_CONSTRAINTS) : constraintOids)
             modes.put(oid, deferred);
-        triggers.fire(trigger -> !isDeferred(trigger), context);
+        Predicate<KeyCheck> due = check -> !defer(check, context);
+        IntConsumer verification = count -> verifyBelow(count, due, context);
+        triggers.fire(trigger -> !isDeferred(trigger), verification, context);
+        if (anyPending(kind -> !isDeferred(kind.link(), kind.cause())))
+            verification.accept(count());
+    }
+
+    private void verifyBelow(int count, Predicate<KeyCheck> due, WriteContext context) {
         KeyList<KeyCheck.Kind> list = all;
-        if (list == null || !anyPending(kind -> !isDeferred(kind.link(), kind.cause()))) return;
         int first = firstPending();
+        if (list == null || count <= first) return;
         NumberRanges before = over;
-        over = over.with(0, list.size());
+        over = over.with(0, count);
         KeyCheck.verifyAll(
                 list,
                 first,
-                list.size(),
-                i -> !before.contains(i) && !defer(KeyCheck.at(list, i), context),
+                count,
+                i -> !before.contains(i) && due.test(KeyCheck.at(list, i)),
                 context);
     }
 

@@ -5,6 +5,7 @@ import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.table.StoredTable;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +30,15 @@ final class ForeignKeyChecks {
     private @Nullable KeyList<ActionKind> actions;
     private @Nullable KeyList<KeyCheck.Kind> checks;
     private int nextAction;
+
+    /// The checks that are verified or deferred, and how far each of the two has looked.
+    private final BitSet handled = new BitSet();
+
+    private int verifiedUntil;
+    private int deferredUntil;
+
+    /// How many actions and checks precede an event.
+    record Position(int actions, int checks) {}
 
     ForeignKeyChecks(WriteContext context) {
         this.context = context;
@@ -74,7 +84,11 @@ final class ForeignKeyChecks {
     }
 
     /// Those that have run are counted too.
-    int actionCount() {
+    Position position() {
+        return new Position(actionCount(), checks == null ? 0 : checks.size());
+    }
+
+    private int actionCount() {
         return actions == null ? 0 : actions.size();
     }
 
@@ -102,8 +116,43 @@ final class ForeignKeyChecks {
                     all,
                     0,
                     all.size(),
-                    i -> !context.deferredChecks().defer(KeyCheck.at(all, i), context),
+                    i ->
+                            !handled.get(i)
+                                    && !context.deferredChecks()
+                                            .defer(KeyCheck.at(all, i), context),
                     context);
+        handled.clear();
+        verifiedUntil = 0;
+        deferredUntil = 0;
+    }
+
+    /// Leaves the others to [#deferBelow], which keeps their place among the deferred triggers.
+    void verifyImmediate() {
+        KeyList<KeyCheck.Kind> all = checks;
+        if (all == null) return;
+        int from = verifiedUntil;
+        verifiedUntil = all.size();
+        recent.clear();
+        KeyCheck.verifyAll(
+                all,
+                from,
+                all.size(),
+                i -> {
+                    if (handled.get(i)
+                            || context.deferredChecks()
+                                    .isDeferred(all.kind(i).link(), all.kind(i).cause()))
+                        return false;
+                    handled.set(i);
+                    return true;
+                },
+                context);
+    }
+
+    void deferBelow(long count) {
+        for (; checks != null && deferredUntil < Math.min(count, checks.size()); deferredUntil++)
+            if (!handled.get(deferredUntil)
+                    && context.deferredChecks().defer(KeyCheck.at(checks, deferredUntil), context))
+                handled.set(deferredUntil);
     }
 
     private static ReferentialAction action(ActionKind kind, @Nullable Object[] keys) {

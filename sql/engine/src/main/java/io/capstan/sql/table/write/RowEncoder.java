@@ -80,7 +80,9 @@ record RowEncoder(StoredTable table, WriteContext context) {
         TableDefinition definition = table.definition();
         if (row.length > definition.columns().size())
             row[definition.columns().size()] =
-                    definition.storage().keyspace().transactional() ? context.rowVersion() : null;
+                    definition.storage().keyspace().transactional()
+                            ? context.rowVersion(definition)
+                            : null;
     }
 
     private static long leastBytes(@Nullable Object[] row) {

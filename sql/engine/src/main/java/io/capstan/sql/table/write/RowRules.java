@@ -1,6 +1,7 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.error.SqlErrors;
@@ -9,10 +10,12 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.RowMarkers;
+import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
@@ -161,19 +164,58 @@ public final class RowRules {
                     SqlState.INVALID_PARAMETER_VALUE,
                     "the key of a key-value table must not be empty");
         }
-        if (key.length() > RequestLimits.MAX_KEY_BYTES)
-            throw keyTooLong(key, table.definition().primaryKey().orElseThrow());
+        if (ShortenedKeys.isLong(key))
+            requireStorable(
+                    table.definition().storage().isKeyValueTable()
+                            ? key
+                            : table.stored().wholeKeyOf(row),
+                    table.definition().primaryKey().orElseThrow());
         if (table.indexes().isEmpty()) return new KeyedRow(row, key, List.of());
         List<BoundIndex.Entry> entries = new ArrayList<>();
         for (BoundIndex index : table.indexes()) {
             if (!index.definition().isMaintained()) continue;
             for (BoundIndex.Entry entry : index.entries(execution, row, key)) {
-                if (entry.key().length() > RequestLimits.MAX_KEY_BYTES)
-                    throw keyTooLong(entry.key(), index.definition());
+                if (ShortenedKeys.isLong(entry.key())) requireStorable(entry, row);
                 entries.add(entry);
             }
         }
         return new KeyedRow(row, key, entries);
+    }
+
+    private void requireStorable(BoundIndex.Entry entry, @Nullable Object[] row) {
+        IndexDefinition index = entry.index().definition();
+        if (entry.key().length() > RequestLimits.MAX_KEY_BYTES)
+            throw keyTooLong(entry.key(), index);
+        if (index.method().isInverted()) return;
+        Bytes values = entry.index().format().wholeKey(entry.index().values(execution, row));
+        Bytes whole = entry.unique() ? values : values.concat(entry.value());
+        // The checks of constraints find their entries by a prefix.
+        if ((index.isHidden() || index.isCheckedLater())
+                && !entry.key().startsWith(ShortenedKeys.shorten(values)))
+            throw keyTooLong(whole, index);
+        requireStorable(whole, index);
+    }
+
+    /// The other kinds of tables take their keys apart.
+    private void requireStorable(Bytes wholeKey, IndexDefinition index) {
+        if (wholeKey.length() <= RequestLimits.MAX_KEY_BYTES) return;
+        TableStorage storage = table.definition().storage();
+        if (!storage.keyspace().transactional()
+                || storage.isKeyValueTable()
+                || storage.isDirectory()
+                || !table.definition().traits().of(index.oid()).exclusion().isEmpty()
+                || !context.transaction().database().store().allows(Feature.LONG_INDEX_KEYS))
+            throw keyTooLong(wholeKey, index);
+    }
+
+    /// The row's values in a secondary index, as a key that is not shortened.
+    Bytes wholeKeyIn(String index, @Nullable Object[] row) {
+        BoundIndex bound =
+                table.indexes().stream()
+                        .filter(each -> each.definition().name().equals(index))
+                        .findFirst()
+                        .orElseThrow();
+        return bound.format().wholeKey(bound.values(execution, row));
     }
 
     /// The stored row, if it exists and has an index entry with this key.

@@ -60,12 +60,16 @@ final class StatementTriggers {
             Part part = openParts.removeLast();
             if (!part.triggers.anyForStatement()) continue;
             part.group.firstStatementEvent = size();
-            add(part.triggers, RowChange.NONE, part.group, foreignKeys.actionCount());
+            add(part.triggers, RowChange.NONE, part.group, foreignKeys.position());
         }
     }
 
-    /// `earlierActions` is the number of actions before those of this change.
-    void add(ChosenTriggers triggers, RowChange change, ChangeGroup group, int earlierActions) {
+    /// `before` leaves out the actions and checks of this change.
+    void add(
+            ChosenTriggers triggers,
+            RowChange change,
+            ChangeGroup group,
+            ForeignKeyChecks.Position before) {
         triggers.forEachAfter(
                 change,
                 trigger -> {
@@ -74,9 +78,10 @@ final class StatementTriggers {
                                     && trigger.definition().event().forEachRow();
                     if (early) lastEventBeforeChecks = size();
                     @Nullable Object[] rows = trigger.pack(change);
-                    @Nullable Object[] event = Arrays.copyOf(rows, rows.length + 1);
-                    event[rows.length] =
-                            (long) (early ? earlierActions : foreignKeys.actionCount());
+                    @Nullable Object[] event = Arrays.copyOf(rows, rows.length + 2);
+                    ForeignKeyChecks.Position position = early ? before : foreignKeys.position();
+                    event[rows.length] = (long) position.checks();
+                    event[rows.length + 1] = (long) position.actions();
                     if (queue == null)
                         queue = new KeyList<>(context.memory(), context.memoryLimitBytes());
                     queue.add(new EventKind(trigger, triggers.operation(), group), event);
@@ -102,9 +107,11 @@ final class StatementTriggers {
         foreignKeys.runActionsBelow((Long) Objects.requireNonNull(event[event.length - 1]));
         TriggerDefinition definition = kind.trigger.definition();
         if (!definition.event().forEachRow() && index < kind.group.firstStatementEvent) return;
-        @Nullable Object[] rows = Arrays.copyOf(event, event.length - 1);
+        @Nullable Object[] rows = Arrays.copyOf(event, event.length - 2);
+        foreignKeys.deferBelow((Long) Objects.requireNonNull(event[rows.length]));
         if (context.deferredChecks().defer(kind.trigger, kind.operation, rows, context)) return;
-        if (index > lastEventBeforeChecks && !foreignKeys.hasActions()) foreignKeys.verify();
+        if (index > lastEventBeforeChecks && !foreignKeys.hasActions())
+            foreignKeys.verifyImmediate();
         var _ =
                 kind.trigger.fire(
                         kind.operation,

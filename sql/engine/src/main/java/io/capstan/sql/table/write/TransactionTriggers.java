@@ -4,7 +4,10 @@ import io.capstan.core.transaction.NumberRanges;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.WriteOperation;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +42,15 @@ public final class TransactionTriggers {
             BoundTrigger trigger,
             WriteOperation operation,
             @Nullable Object[] rows,
+            int earlierChecks,
             WriteContext context) {
+        @Nullable Object[] event = Arrays.copyOf(rows, rows.length + 1);
+        event[rows.length] = (long) earlierChecks;
         if (events == null) {
             memory = context.memory().outlasting();
             events = new KeyList<>(memory, context.memoryLimitBytes());
         }
-        events.add(new EventKind(trigger, operation), rows);
+        events.add(new EventKind(trigger, operation), event);
     }
 
     private int count() {
@@ -67,11 +73,16 @@ public final class TransactionTriggers {
 
     /// Fires the waiting events of the triggers that are `due`. The others are added again. A
     /// trigger that has been dropped meanwhile does not fire.
-    void fire(Predicate<TriggerDefinition> due, WriteContext context) {
-        if (!isEmpty()) context.functions().routines().callTriggers(() -> fireDue(due, context));
+    void fire(
+            Predicate<TriggerDefinition> due, IntConsumer verifyChecksBelow, WriteContext context) {
+        if (!isEmpty())
+            context.functions()
+                    .routines()
+                    .callTriggers(() -> fireDue(due, verifyChecksBelow, context));
     }
 
-    private void fireDue(Predicate<TriggerDefinition> due, WriteContext context) {
+    private void fireDue(
+            Predicate<TriggerDefinition> due, IntConsumer verifyChecksBelow, WriteContext context) {
         while (events != null && anyPending(due)) {
             KeyList<EventKind> list = events;
             NumberRanges before = over;
@@ -87,10 +98,14 @@ public final class TransactionTriggers {
                     continue;
                 if (!due.test(definition)) list.add(kind, list.key(i));
                 else {
+                    @Nullable Object[] event = list.key(i);
+                    verifyChecksBelow.accept(
+                            ((Long) Objects.requireNonNull(event[event.length - 1])).intValue());
                     var _ =
                             kind.trigger.fire(
                                     kind.operation,
-                                    kind.trigger.unpack(kind.operation, list.key(i)),
+                                    kind.trigger.unpack(
+                                            kind.operation, Arrays.copyOf(event, event.length - 1)),
                                     List.of(),
                                     context);
                 }

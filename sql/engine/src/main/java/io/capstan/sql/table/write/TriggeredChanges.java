@@ -212,17 +212,13 @@ final class TriggeredChanges {
     /// A row that moves is deleted from one partition and inserted into another.
     private void announce(Write write) {
 
-        int earlierActions = writes.foreignKeys().actionCount();
+        ForeignKeyChecks.Position before = writes.foreignKeys().position();
         writes.foreignKeys().rowChanged(write.table, write.own);
         group.add(
                 write.own.before() == null ? null : write.named.before(),
                 write.own.after() == null ? null : write.named.after());
         writes.triggers()
-                .add(
-                        triggersOf(write.table, write.own.operation()),
-                        write.own,
-                        group,
-                        earlierActions);
+                .add(triggersOf(write.table, write.own.operation()), write.own, group, before);
         if (write.own.movedAs() == null)
             for (RowCheck check : checks) check.afterWrite(write.named);
     }

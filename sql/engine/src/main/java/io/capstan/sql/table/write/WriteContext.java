@@ -3,6 +3,7 @@ package io.capstan.sql.table.write;
 import io.capstan.core.Bytes;
 import io.capstan.sql.binder.VariableValues;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
 import io.capstan.sql.table.statistics.SessionStatistics;
@@ -41,7 +42,7 @@ public interface WriteContext extends TableContext {
     Bytes newRowId();
 
     /// The `xmin` of the rows that the transaction writes; null until the cluster can store it.
-    @Nullable Long rowVersion();
+    @Nullable Long rowVersion(TableDefinition table);
 
     /// Fails unless the user may draw from the sequence in a default of the table.
     void requireDrawing(TableDefinition table, int sequenceOid);
@@ -54,4 +55,18 @@ public interface WriteContext extends TableContext {
 
     /// For the default of a column.
     long nextValue(int sequenceOid);
+
+    @Override
+    default Bytes wholeKeyIn(
+            CatalogNamespace itsNames,
+            TableDefinition table,
+            String index,
+            @Nullable Object[] row) {
+        return new RowRules(
+                        itsNames.catalog().equals(names().catalog())
+                                ? writable(table)
+                                : new WritableTable(itsNames, table),
+                        this)
+                .wholeKeyIn(index, row);
+    }
 }

@@ -95,3 +95,10 @@ select pg_get_viewdef('known');
 set search_path = '';
 select pg_get_viewdef('public.known') ~ 'OPERATOR.public.=.*OPERATOR.public.<>';
 select pg_get_constraintdef(oid) from pg_constraint where conname = 'inbox_address_check';
+
+-- Under "C", patterns know only the letters of ASCII.
+select 'Ä' collate "C" ilike 'ä', 'A' collate "C" ilike 'a', 'Ä'::name ~* 'ä', 'ä' collate "C" ~ '\w', 'äb' collate "C" ~ '\mb';
+select regexp_replace('bär 1' collate "C", '[^[:alpha:]]', '', 'g'), regexp_split_to_table('bär' collate "C", '\W');
+create table coded as select 'Ä'::text collate "C" as code, 'a'::text as lsn from generate_series(1, 600);
+select count(*) from coded where code ilike 'ä' or code ilike any ('{ä}');
+select lsn - lsn from coded;

@@ -58,3 +58,38 @@ select count(distinct xmin::text) from own;
 update t set xmin = '1';
 insert into t (xmin) values ('1');
 select xmin from t, seen;
+
+-- xmin is the lower half of the transaction's number, whichever is needed first.
+create table doc (id int primary key, body text);
+create table history (what text);
+insert into doc values (1, 'a');
+begin;
+update doc set body = 'b';
+select xmin::text::bigint = txid_current() % 4294967296, xmin = pg_current_xact_id()::xid from doc;
+commit;
+select xmin = pg_current_xact_id()::xid from doc;
+create function keep() returns trigger language plpgsql as $$ begin
+  if old.xmin::text::bigint <> txid_current() % 4294967296 then insert into history values (tg_when || old.body || old.tableoid::regclass); end if;
+  if tg_when = 'AFTER' then insert into history select body from doc where ctid = new.ctid and xmin = new.xmin and tableoid = new.tableoid; end if;
+  return new; end $$;
+create trigger a before update on doc for each row execute function keep();
+create trigger b after update on doc for each row execute function keep();
+begin;
+insert into history values ('first');
+update doc set body = 'c';
+update doc set body = 'd';
+commit;
+update doc set body = 'e';
+table history;
+
+-- Every update ends a ctid, also with INHERITS.
+create table base (id int primary key, v int);
+create table derived (w int) inherits (base);
+insert into base values (1, 1);
+insert into derived values (2, 2, 2);
+create table places as select ctid place, tableoid source from base union all select ctid, tableoid from doc;
+select count(*) from derived join places on place = derived.ctid and source = derived.tableoid;
+update base set v = v;
+update doc set body = body;
+select count(*) from base join places on place = base.ctid and source = base.tableoid;
+select count(*) from doc join places on place = doc.ctid and source = doc.tableoid;

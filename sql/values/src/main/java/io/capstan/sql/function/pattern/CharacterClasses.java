@@ -6,16 +6,25 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The named sets of characters and boundaries in regular expressions.
-final class CharacterClasses {
-    private CharacterClasses() {}
+enum CharacterClasses {
+    ASCII,
+    UNICODE;
+
+    boolean knows(int c) {
+        return this == UNICODE || c < 0x80;
+    }
 
     /// As in `[[:alpha:]]`.
-    static IntPredicate named(String name) {
+    IntPredicate named(String name) {
+        return inUnicode(name).and(this::knows);
+    }
+
+    private IntPredicate inUnicode(String name) {
         return switch (name) {
             case "alpha" -> Character::isLetter;
             case "digit" -> c -> c >= '0' && c <= '9';
             case "alnum" -> Character::isLetterOrDigit;
-            case "word" -> CharacterClasses::isWord;
+            case "word" -> this::isWord;
             case "upper" -> Character::isUpperCase;
             case "lower" -> Character::isLowerCase;
             case "space" -> Character::isWhitespace;
@@ -31,7 +40,7 @@ final class CharacterClasses {
     }
 
     /// The set that a backslash and this letter stand for, if any.
-    static @Nullable IntPredicate escaped(int letter) {
+    @Nullable IntPredicate escaped(int letter) {
         return switch (letter) {
             case 'd' -> named("digit");
             case 's' -> named("space");
@@ -43,7 +52,7 @@ final class CharacterClasses {
         };
     }
 
-    static RegexNode.@Nullable Boundary boundary(int letter) {
+    RegexNode.@Nullable Boundary boundary(int letter) {
         return switch (letter) {
             case 'A' -> (before, _) -> before < 0;
             case 'Z' -> (_, after) -> after < 0;
@@ -64,7 +73,7 @@ final class CharacterClasses {
         };
     }
 
-    private static boolean isWord(int c) {
-        return c == '_' || Character.isLetterOrDigit(c);
+    private boolean isWord(int c) {
+        return c == '_' || (knows(c) && Character.isLetterOrDigit(c));
     }
 }

@@ -3,6 +3,7 @@ package io.capstan.sql.function.pattern;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.CurrentTextRules;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.ByteaText;
@@ -25,12 +26,7 @@ public final class PatternFunctions {
 
     public static void register(FunctionRegistry registry) {
         operator(registry, "~~", a -> LikePatterns.matches(a.text(0), a.text(1), a.context()));
-        operator(
-                registry,
-                "~~*",
-                a ->
-                        LikePatterns.matches(
-                                Texts.lower(a.text(0)), Texts.lower(a.text(1)), a.context()));
+        operator(registry, "~~*", a -> LikePatterns.matches(lower(a, 0), lower(a, 1), a.context()));
         operator(registry, "~", a -> first(a, "").isPresent());
         operator(registry, "~*", a -> first(a, "i").isPresent());
         registry.scalar(
@@ -47,7 +43,8 @@ public final class PatternFunctions {
                 a ->
                         new RegexSearch(
                                         LikePatterns.similarToRegex(a.text(1), a.text(2)),
-                                        new RegexFlags(""),
+                                        new RegexFlags(
+                                                "", CurrentTextRules.knowsOnlyAscii(a.call())),
                                         a.text(0),
                                         a.context())
                                 .matches(0)
@@ -112,7 +109,12 @@ public final class PatternFunctions {
 
     private static Stream<RegexMatch> all(Arguments a, RegexFlags flags, int position) {
         int skipped = atLeast(1, position, "start") - 1;
-        var search = new RegexSearch(a.text(1), flags, a.text(0), a.context());
+        var search =
+                new RegexSearch(
+                        a.text(1),
+                        new RegexFlags(flags.letters(), CurrentTextRules.knowsOnlyAscii(a.call())),
+                        a.text(0),
+                        a.context());
         return skipped > Texts.length(a.text(0))
                 ? Stream.empty()
                 : search.matches(a.text(0).offsetByCodePoints(0, skipped));
@@ -125,6 +127,14 @@ public final class PatternFunctions {
     private static Stream<RegexMatch> firstOrAll(Arguments a, String letters) {
         var flags = new RegexFlags(letters);
         return all(a, flags, 1).limit(flags.isGlobal() ? Long.MAX_VALUE : 1);
+    }
+
+    private static String lower(Arguments a, int index) {
+        if (!CurrentTextRules.knowsOnlyAscii(a.call())) return Texts.lower(a.text(index));
+        char[] letters = a.text(index).toCharArray();
+        for (int i = 0; i < letters.length; i++)
+            if (letters[i] < 0x80) letters[i] = Character.toLowerCase(letters[i]);
+        return new String(letters);
     }
 
     private static int order(Arguments a) {

@@ -4,7 +4,11 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 
 /// The option letters of a regular expression. A later letter overrides an earlier one.
-record RegexFlags(String letters) {
+record RegexFlags(String letters, boolean knowsOnlyAscii) {
+    RegexFlags(String letters) {
+        this(letters, false);
+    }
+
     RegexFlags {
         for (int i = 0; i < letters.length(); i++) {
             char letter = letters.charAt(i);

@@ -35,7 +35,10 @@ final class RegexParser {
         Matcher options = OPTIONS.matcher(pattern);
         boolean hasOptions = !given.isLiteral() && options.lookingAt();
         String body = hasOptions ? pattern.substring(options.end()) : pattern;
-        this.flags = hasOptions ? new RegexFlags(given.letters() + options.group(1)) : given;
+        this.flags =
+                hasOptions
+                        ? new RegexFlags(given.letters() + options.group(1), given.knowsOnlyAscii())
+                        : given;
         this.pattern =
                 flags.isBasic() || flags.isExtended()
                         ? RegexDialects.advanced(body, flags.isBasic())
@@ -162,9 +165,9 @@ final class RegexParser {
         if (accept("[:")) {
             var name = new StringBuilder();
             while (!accept(":]")) name.appendCodePoint(next());
-            return CharacterClasses.named(name.toString());
+            return classes().named(name.toString());
         }
-        IntPredicate escaped = peek(0) == '\\' ? CharacterClasses.escaped(peek(1)) : null;
+        IntPredicate escaped = peek(0) == '\\' ? classes().escaped(peek(1)) : null;
         if (escaped == null) return range();
         at += 2;
         return escaped;
@@ -190,9 +193,9 @@ final class RegexParser {
 
     private RegexNode escape(int letter) {
         if (letter >= '1' && letter <= '9' && !atOctal(letter)) return backReference(letter - '0');
-        RegexNode.Boundary boundary = CharacterClasses.boundary(letter);
+        RegexNode.Boundary boundary = classes().boundary(letter);
         if (boundary != null) return new RegexNode.Anchor(boundary);
-        IntPredicate set = CharacterClasses.escaped(letter);
+        IntPredicate set = classes().escaped(letter);
         return set != null ? new RegexNode.OneOf(set) : literal(escapedCharacter(letter));
     }
 
@@ -256,8 +259,13 @@ final class RegexParser {
         if (!flags.ignoresCase()) return set;
         return c ->
                 set.test(c)
-                        || set.test(Character.toLowerCase(c))
-                        || set.test(Character.toUpperCase(c));
+                        || (classes().knows(c)
+                                && (set.test(Character.toLowerCase(c))
+                                        || set.test(Character.toUpperCase(c))));
+    }
+
+    private CharacterClasses classes() {
+        return flags.knowsOnlyAscii() ? CharacterClasses.ASCII : CharacterClasses.UNICODE;
     }
 
     private void skipSpaces() {

@@ -1,0 +1,45 @@
+package io.capstan.sql.layout;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.core.shard.KeyRange;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/// Shortens keys that the store would refuse: to their **head**, followed by the SHA-256 of the
+/// whole key.
+///
+/// So lookups and unique keys need nothing else. Keys with different heads keep their order. A scan
+/// sorts those with the same head by their rows. These bytes are stored: never change them.
+public final class ShortenedKeys {
+    /// Leaves room for the key of a row behind a shortened key.
+    public static final int HEAD_BYTES = 3_900;
+
+    public static final int SHORTENED_BYTES = HEAD_BYTES + 32;
+
+    private ShortenedKeys() {}
+
+    public static Bytes shorten(Bytes key) {
+        if (key.length() <= RequestLimits.MAX_KEY_BYTES) return key;
+        try {
+            return head(key)
+                    .concat(Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(key.toArray())));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /// Whether it is shortened, or may share its head with such a key.
+    public static boolean isLong(Bytes key) {
+        return key.length() > HEAD_BYTES;
+    }
+
+    public static Bytes head(Bytes key) {
+        return isLong(key) ? key.slice(0, HEAD_BYTES) : key;
+    }
+
+    /// The stored keys among which those of a range of whole keys lie.
+    public static KeyRange widen(Bytes from, Bytes until) {
+        return new KeyRange(head(from), isLong(until) ? head(until).prefixEnd() : until);
+    }
+}
