@@ -436,6 +436,17 @@ class LocksTest extends SimulatedSqlCases {
         assertThat(answer(update)).isEqualTo("0");
     }
 
+    @Test
+    void anUpdateThatJoinsItsLockedRowsByKeyLosesNoChange() {
+        run(one, "begin", "update t set n = 5 where id = 1");
+        SentStatement update =
+                waiting(
+                        two,
+                        "update t set n = t.n + 1 from (select * from t where id = 1 for update) old where t.id = old.id returning old.n, t.n");
+        run(one, "commit");
+        assertThat(answer(update)).isEqualTo("[[5, 6]]");
+    }
+
     private SentStatement waiting(SqlConnection connection, String sql) {
         var sent = new SentStatement(connection, sql);
         pass(1);

@@ -314,6 +314,10 @@ final class RowPlan implements Plan {
             if (bound.called().stableRoutines()) context.view().mayReadAnyTable();
         }
         context.useRows(bound.relations());
+        if (bound.locksRows()
+                && bound.modifications()
+                        .searchAwaitedRows(body instanceof Writing(DmlPlan main) ? main : null))
+            context.transaction().nested().readPastOwnLocks(context.view());
         return bound.start(context, parameters);
     }
 

@@ -58,11 +58,7 @@ final class StatisticsViews {
                 "mod_since_analyze(oid) int8",
                 0L,
                 counted(StatisticsSummary::changedRows));
-        ofTable(
-                registry,
-                "analyze_count(oid) int8",
-                0L,
-                summarized(all -> all.manual().count()));
+        ofTable(registry, "analyze_count(oid) int8", 0L, summarized(all -> all.manual().count()));
         ofTable(
                 registry,
                 "autoanalyze_count(oid) int8",

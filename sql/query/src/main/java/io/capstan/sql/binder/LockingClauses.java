@@ -56,6 +56,7 @@ final class LockingClauses {
                 };
         table.primaryKey().forEach(state::use);
         state.noteRowLock();
+        if (policy == RowLock.WaitPolicy.WAIT) state.modifications.noteWaitingLock(table.table());
 
         locks.add(new LogicalQuery.TableLock(table, new RowLock(exclusive, concernsKey, policy)));
     }

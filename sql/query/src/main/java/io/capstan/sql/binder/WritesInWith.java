@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Orders the writes of a WITH clause. Those whose rows are read run before the main statement. As
@@ -20,6 +21,7 @@ public final class WritesInWith {
     private final List<Integer> readSlots = new ArrayList<>();
     private final List<Integer> lateSlots = new ArrayList<>();
     private final List<Relation> searchedTargets = new ArrayList<>();
+    private final List<Integer> awaitedOids = new ArrayList<>(0);
 
     void add(int slot, WriteInWith write) {
         bySlot.put(slot, write);
@@ -65,5 +67,18 @@ public final class WritesInWith {
         for (int slot : lateSlots) {
             var _ = Objects.requireNonNull(bySlot.get(slot)).run(execution);
         }
+    }
+
+    void noteWaitingLock(Relation table) {
+        awaitedOids.add(table.oid());
+    }
+
+    /// Whether a query may wait for rows of a table in which a write searches. `main` is null for a
+    /// query.
+    public boolean searchAwaitedRows(@Nullable WriteInWith main) {
+        return !awaitedOids.isEmpty()
+                && Stream.concat(bySlot.values().stream(), Stream.ofNullable(main))
+                        .flatMap(write -> write.searchedTarget().stream())
+                        .anyMatch(target -> awaitedOids.contains(target.oid()));
     }
 }

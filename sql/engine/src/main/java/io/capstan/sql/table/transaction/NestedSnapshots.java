@@ -55,6 +55,17 @@ public final class NestedSnapshots {
         });
     }
 
+    /// The store answers a read of a locked row with its newest value. A statement that both locks
+    /// and searches a table must still find the row of its snapshot there.
+    public void readPastOwnLocks(StatementView view) {
+        transaction.database().waitLimit().requireThread();
+        holdSnapshot(view)
+                .ifPresent(resume -> {
+                    view.ignoreOwnLocks();
+                    resume.run();
+                });
+    }
+
     /// [SqlTransaction#recover] while a snapshot is held. The running plans need their catalog, so
     /// it stays, and only tables that have not changed can be used. False if a newer catalog was
     /// not the cause.

@@ -51,6 +51,7 @@ public final class StatementView {
 
     private @Nullable StatementMemory memory;
     private boolean isReading;
+    private boolean ignoresOwnLocks;
     private @Nullable KvSnapshot snapshot;
 
     /// For the tables that only STABLE functions may read, and have not so far: the size of their
@@ -93,6 +94,10 @@ public final class StatementView {
     void readFrom(KvSnapshot held) {
         snapshot = held;
         if (sharesView && enclosing != null) enclosing.readFrom(held);
+    }
+
+    void ignoreOwnLocks() {
+        ignoresOwnLocks = true;
     }
 
     public boolean isFrozen() {
@@ -185,6 +190,7 @@ public final class StatementView {
     public void endReading() {
         isReading = false;
         earlier = null;
+        ignoresOwnLocks = false;
     }
 
     /// Whether this statement and all around it could do with a newer snapshot.
@@ -205,6 +211,7 @@ public final class StatementView {
 
     private RowStore corrected(TableDefinition table, RowStore rows) {
         NavigableMap<Bytes, Earlier> values = earlierIn(table);
+        if (values == null && ignoresOwnLocks) values = new TreeMap<>();
         RowStore own = values == null ? rows : new FrozenRows(this, table, rows, values);
         return sharesView && enclosing != null ? enclosing.corrected(table, own) : own;
     }

@@ -104,7 +104,7 @@ public final class TemporaryObjects {
     /// Fails once if the relation was hidden by a lost one of its name, or has lost a trigger or
     /// policy.
     public void requireNoneLostFor(Relation relation) {
-        for (CatalogEntry entry : lost.values()) {
+        for (CatalogEntry entry : List.copyOf(lost.values())) {
             String name =
                     entry instanceof RelationDefinition old
                                     && old.name().equals(relation.name())
