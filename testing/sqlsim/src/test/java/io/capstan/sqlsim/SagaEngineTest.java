@@ -387,4 +387,12 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
         assertThat(after(2, "a").detail()).contains("has no value");
         assertThat(after(0, "a").steps().getFirst().error()).contains("more than 1 bytes");
     }
+
+    @Test
+    void slowStepsDoNotDelayTheSagasOfAnotherDatabase() {
+        for (int i = 0; i < 33; i++)
+            start("slow" + i, SagaStep.of("wait", sql("SELECT pg_sleep(20)")));
+        run(connection, startInSql("a", "{\"id\": 1}"));
+        assertThat(after(2, "a").state()).isEqualTo(SagaState.DONE);
+    }
 }

@@ -10,6 +10,7 @@ import io.capstan.saga.engine.rules.Takeover;
 import io.capstan.saga.engine.step.Lanes;
 import io.capstan.saga.engine.step.StepRunner;
 import io.capstan.saga.store.Lease;
+import io.capstan.saga.store.SagaId;
 import io.capstan.saga.store.SagaPlan;
 import io.capstan.saga.store.SagaRecord;
 import io.capstan.saga.store.SagaStore;
@@ -20,9 +21,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 
 /// The sagas whose leases this run of a node has, and what they share.
 final class Runner {
@@ -31,6 +34,10 @@ final class Runner {
     private static final int MAX_SAGAS = 10_000;
 
     private static final int MAX_PLAN_BYTES = 64 << 20;
+
+    /// A database that has less than this part of both limits may still add sagas, so that no other
+    /// can crowd it out.
+    private static final int OWN_SHARE_DIVISOR = 10;
 
     /// Further sagas wait to store their records.
     private static final int MAX_TURNS = 32;
@@ -142,8 +149,22 @@ final class Runner {
         return sagas.isEmpty();
     }
 
-    synchronized boolean isFull() {
-        return sagas.size() >= MAX_SAGAS || planBytes >= MAX_PLAN_BYTES || memory.freeBytes() == 0;
+    /// Tests by its full id whether the node can take a saga now.
+    synchronized Predicate<String> room() {
+        if (memory.freeBytes() == 0) return _ -> false;
+        if (sagas.size() < MAX_SAGAS && planBytes < MAX_PLAN_BYTES) return _ -> true;
+        Map<String, LongSummaryStatistics> byDatabase = new TreeMap<>();
+        sagas.forEach((saga, running) ->
+                byDatabase
+                        .computeIfAbsent(
+                                SagaId.parse(saga).database(), _ -> new LongSummaryStatistics())
+                        .accept(running.planBytes()));
+        byDatabase
+                .values()
+                .removeIf(plans ->
+                        plans.getCount() < MAX_SAGAS / OWN_SHARE_DIVISOR
+                                && plans.getSum() < MAX_PLAN_BYTES / OWN_SHARE_DIVISOR);
+        return saga -> !byDatabase.containsKey(SagaId.parse(saga).database());
     }
 
     synchronized SagaCounts counts() {

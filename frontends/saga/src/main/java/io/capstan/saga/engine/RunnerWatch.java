@@ -115,18 +115,23 @@ final class RunnerWatch {
     }
 
     private void takeFrom(long dead) {
-        if (runner.isFull()) return;
+
         take(dead, rows.leasesOf(dead));
         rows.removeIfIdle(dead);
     }
 
     /// Each node begins at another place, so that several share the sagas instead of conflicting.
     private void take(long from, List<String> all) {
-        if (all.isEmpty()) return;
         List<String> ids = new ArrayList<>(all);
+        ids.removeIf(runner.room().negate());
+        if (ids.isEmpty()) return;
         Collections.rotate(ids, Math.floorMod(runner.runtime().randomLong(), ids.size()));
-        for (int at = 0; at < ids.size() && !runner.isFull(); at += SAGAS_PER_TRANSACTION) {
-            List<String> some = ids.subList(at, Math.min(ids.size(), at + SAGAS_PER_TRANSACTION));
+        for (int at = 0; at < ids.size(); at += SAGAS_PER_TRANSACTION) {
+            List<String> some =
+                    ids.subList(at, Math.min(ids.size(), at + SAGAS_PER_TRANSACTION)).stream()
+                            .filter(runner.room())
+                            .toList();
+            if (some.isEmpty()) continue;
             runner.store()
                     .takeOver(from, some, saga -> runner.takeover(saga).fromSilentRunner())
                     .forEach(runner::adopt);

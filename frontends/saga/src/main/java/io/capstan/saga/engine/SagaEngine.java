@@ -116,7 +116,7 @@ public final class SagaEngine implements AutoCloseable {
                 new SagaPlan(
                         wanted.toString(), runner.runtime().randomLong(), owner, definition, input);
         requireValid(wanted.name(), asked);
-        requireRoom();
+        requireRoom(asked.id());
         String id = continuesSagaOfCluster(wanted, asked) ? wanted.name() : asked.id();
         var plan = new SagaPlan(id, asked.instance(), owner, definition, input);
         check(plan, plansSql);
@@ -133,7 +133,7 @@ public final class SagaEngine implements AutoCloseable {
 
     private void adoptCommitted(String id, long firstHolder) {
         try {
-            if (runner.isFull() || reader.find(id).isEmpty()) return;
+            if (!runner.room().test(id) || reader.find(id).isEmpty()) return;
             runner.store()
                     .takeOver(firstHolder, List.of(id), saga -> runner.takeover(saga).fromCommit())
                     .forEach(runner::adopt);
@@ -173,7 +173,7 @@ public final class SagaEngine implements AutoCloseable {
     }
 
     private StoredSaga create(SagaPlan plan) {
-        requireRoom();
+        requireRoom(plan.id());
         runner.steps().check(plan, true);
         table.createUnlessExists();
         StoredSaga saga =
@@ -228,7 +228,7 @@ public final class SagaEngine implements AutoCloseable {
     /// Reading the saga first makes the transaction's snapshot include its last change.
     private SagaStatus change(String given, Function<Takeover, SagaRecord> change) {
         String id = find(given).orElseThrow(() -> unknown(given)).id();
-        if (!runner.has(id)) requireRoom();
+        if (!runner.has(id)) requireRoom(id);
         StoredSaga saga =
                 runner.store()
                         .change(id, found -> change.apply(runner.takeover(found)))
@@ -237,8 +237,8 @@ public final class SagaEngine implements AutoCloseable {
         return saga.record().status();
     }
 
-    private void requireRoom() {
-        if (runner.isFull())
+    private void requireRoom(String id) {
+        if (!runner.room().test(id))
             throw CapstanException.refused(
                     ErrorCode.OVERLOADED,
                     "this node runs as many sagas as it can; retry later, or ask another node");

@@ -28,8 +28,12 @@ public final class Lanes {
 
     /// Runs a task that may wait.
     public void run(Runnable task) {
+        run("", task);
+    }
+
+    void run(String lane, Runnable task) {
         start(
-                "",
+                lane,
                 release -> {
                     try {
                         task.run();

@@ -16,6 +16,7 @@ import io.capstan.saga.engine.rules.Attempt;
 import io.capstan.saga.engine.rules.AttemptOutcome;
 import io.capstan.saga.engine.rules.AttemptOutcome.Kind;
 import io.capstan.saga.store.Lease;
+import io.capstan.saga.store.SagaId;
 import io.capstan.saga.store.SagaPlan;
 import io.capstan.saga.store.SagaTable;
 import java.net.URI;
@@ -63,7 +64,10 @@ public final class StepRunner {
                         Consumer<AttemptOutcome> end = then.andThen(_ -> release.run());
                         guard(() -> send(attempt, request, queuedNanos, end), end);
                     });
-        else transactions.run(() -> guard(() -> then.accept(transact(attempt, queuedNanos)), then));
+        else
+            transactions.run(
+                    SagaId.parse(attempt.plan().id()).database(),
+                    () -> guard(() -> then.accept(transact(attempt, queuedNanos)), then));
     }
 
     /// See [HttpCaller#mayRetry].

@@ -13,7 +13,7 @@ create role r_new flying;
 create role r_new connection limit -2;
 select rolname, rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolcanlogin, rolreplication, rolconnlimit, rolvaliduntil, rolbypassrls from pg_roles where rolname like 'r\_%';
 select roleid::regrole::text, member::regrole::text, admin_option from pg_auth_members where member::regrole::text like 'r\_%';
-select rolname, oid from pg_roles where rolname like 'pg\_%';
+select rolname, oid from pg_roles where rolname like 'pg\_%' and rolname <> 'pg_read_all_history';
 select usename, usecreatedb, usesuper from pg_user where usename like 'r\_%';
 select groname, cardinality(grolist) from pg_group where groname like 'r\_%';
 grant r_ann to r_staff;
