@@ -24,7 +24,7 @@ class RecordedResultsTest {
         return all.lines().filter(line -> !line.startsWith("#"));
     }
 
-    private static String resource(String name) throws IOException {
+    static String resource(String name) throws IOException {
         try (var in = Objects.requireNonNull(RecordedResultsTest.class.getResourceAsStream(name))) {
             return new String(in.readAllBytes(), ISO_8859_1);
         }

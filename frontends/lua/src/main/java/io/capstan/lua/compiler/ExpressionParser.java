@@ -245,14 +245,14 @@ final class ExpressionParser {
     private Operand constructor() {
         int line = tokens.advance().line();
         int table = code.height();
-        code.emit(Op.NEW_TABLE);
+        Draft creation = code.emit(Op.NEW_TABLE);
         int stored = 0;
         boolean more = !tokens.at("}");
         while (more) {
             if (code.height() - table > LIST_GROUP) stored += storeItems(table, stored);
-            Operand item = atEntry() ? entry(table) : expression(0);
+            boolean isEntry = atEntry(); Operand item = isEntry ? entry(table) : expression(0);
             more = (tokens.accept(",") || tokens.accept(";")) && !tokens.at("}");
-            if (more) push(item);
+            if (isEntry) creation.b++; else if (more || !(item instanceof Operand.Multiple)) creation.a++; if (more) push(item);
             else pushAll(item);
         }
         tokens.expectClosing("}", "{", line);

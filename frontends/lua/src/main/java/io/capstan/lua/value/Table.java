@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// A Lua table. Its methods are raw: they ignore the metatable.
 ///
 /// Invariants
-/// 1. The array part holds the keys from 1 to [#length]. It may have holes, but its last value is
+/// 1. The array part holds the keys from 1 to `length`. It may have holes, but its last value is
 ///    not nil, and the hash part does not have the next key. So the length is a border.
 /// 2. A traversal visits the array part, then the other keys in the order of their insertion.
 /// 3. Reading changes nothing, so threads can share a table after [#freeze].
@@ -27,10 +27,13 @@ public final class Table extends Reference {
     private Object[] array = EMPTY;
     private int length;
     private @Nullable Table metatable;
-    private boolean frozen;
+    private boolean frozen; private @Nullable TableShape shape;
+
+/// Whether it may have a hole, and so several borders.
+private boolean isIrregular;
 
     public Table(Budget budget) {
-        this(budget.allocateObject(TABLE_BYTES), new HashPart());
+        this(budget.allocateObject(TABLE_BYTES), new HashPart()); if (budget.followsReference()) { budget.allocate(TABLE_BYTES); shape = new TableShape(this, budget); }
     }
 
     private Table(int number, HashPart hash) {
@@ -73,9 +76,13 @@ public final class Table extends Reference {
         this.metatable = metatable;
     }
 
-    public int length() {
-        return length;
-    }
+    public int length() { return isIrregular && shape != null ? shape.border() : length; }
+
+/// Its constructor has so many items, without a last call, and so many entries with keys.
+public void expect(int items, int entries) { if (shape != null && items + entries > 0) shape.reserve(items, entries); }
+
+/// Its constructor is about to set the items up to this one.
+public void expectItems(int last) { if (shape != null) shape.extendArray(last); }
 
     public Object get(Object key, Budget budget) {
         int index = index(key);
@@ -89,7 +96,7 @@ public final class Table extends Reference {
 
     public void set(Object key, Object value, Budget budget) {
         requireWritable();
-        int index = index(key);
+        int index = index(key); if (shape != null && key != NIL && !(key instanceof Double given && given.isNaN())) shape.place(key); isIrregular |= value == NIL ? index >= 1 && index < length : index > length + 1;
         if (index >= 1 && index <= length) {
             array[index - 1] = value;
             while (length > 0 && array[length - 1] == NIL) length--;
@@ -112,7 +119,7 @@ public final class Table extends Reference {
     /// part, so that `#{1, nil, 3}` is 3, as scripts expect.
     public void setListItem(int index, Object value, Budget budget) {
         requireWritable();
-        while (value != NIL && length < index - 1) append(NIL, budget);
+        isIrregular |= length < index - 1; while (value != NIL && length < index - 1) append(NIL, budget);
         setAt(index, value, budget);
     }
 
@@ -170,7 +177,7 @@ public final class Table extends Reference {
     }
 
     /// The key as an integer, or 0 if it is none.
-    private static int index(Object key) {
+    static int index(Object key) {
         if (!(key instanceof Double number)) return 0;
         int index = number.intValue();
         return index == number.doubleValue() ? index : 0;
