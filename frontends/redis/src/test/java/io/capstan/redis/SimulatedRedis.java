@@ -1,6 +1,7 @@
 package io.capstan.redis;
 
 import io.capstan.core.id.ShardId;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.ReplyReader;
@@ -12,6 +13,8 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.GatewayCluster;
 import io.capstan.sim.gateway.TcpClient;
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,6 +35,17 @@ public final class SimulatedRedis {
 
     public Connection connect(int place) {
         return new Connection(cluster.gateways().connect(place));
+    }
+
+    public void set(String setting, String value) {
+        cluster.await(
+                cluster.gateways()
+                        .node(1)
+                        .cluster()
+                        .administer(
+                                new AdminOperation.ChangeSettings(
+                                        new TreeMap<>(Map.of(setting, value)))));
+        pass(2_000);
     }
 
     public void pass(long millis) {

@@ -18,9 +18,11 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.ReplyReader;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
+import io.capstan.redis.store.Limits;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// One database in memory, on which tests run commands through the shard program.
 public final class TestDatabase {
@@ -34,6 +36,9 @@ public final class TestDatabase {
     private final CommandTable commands = AllCommands.table();
 
     public boolean isResp3;
+
+    /// Null for the calls of cluster version 14.
+    public @Nullable Limits limits = new Limits(300_000, 128 << 20, true, false);
 
     /// Runs a command whose words are separated by blanks, and [prints][#print] the reply.
     public String run(String line) {
@@ -70,8 +75,8 @@ public final class TestDatabase {
                 : ((Output.Answered) output).answers().getFirst();
     }
 
-    private static ProgramCall callOf(Database.Mode mode, Unit unit) {
-        return new Batch(mode, false, 0, 0, List.of(unit)).call();
+    private ProgramCall callOf(Database.Mode mode, Unit unit) {
+        return new Batch(mode, false, 0, 0, limits, 1, List.of(unit)).call();
     }
 
     /// A short form such as `[a, 1, nil]`. An error begins with `-`.

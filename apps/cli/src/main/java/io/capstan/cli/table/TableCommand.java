@@ -18,6 +18,7 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
@@ -109,6 +110,9 @@ public final class TableCommand implements Runnable {
                     if (DirectoryOptions.namesDirectory(flags.given()))
                         new Directories(client)
                                 .create(creation, placement, PartitionLayout.KEY_VALUE);
+                    else if (GatewayTables.isOfRedis(name, policy.keepsPrefixes())
+                            && !flags.given().containsKey("replicas"))
+                        createGrowing(client, creation, placement);
                     else new ClusterPlacements(client).create(creation, placement);
                     TableEntry table = client.table(name).entry();
                     if (GatewayTables.isOfRedis(name, true) && !policy.keepsPrefixes())
@@ -285,5 +289,14 @@ public final class TableCommand implements Runnable {
 
     private static JsonObject json(TableEntry table, Map<String, String> fields) {
         return new JsonObject().put("table", table.name()).putAll(fields);
+    }
+
+    /// As when its port creates it, a database of Redis gets its replicas as nodes join.
+    private static void createGrowing(
+            CapstanClient client,
+            AdminOperation.CreateTable creation,
+            SortedMap<String, String> placement) {
+        var placements = new ClusterPlacements(client);
+        placements.create(creation, placements.withDeclared(placement, DeclaredReplicas.DEFAULT));
     }
 }

@@ -130,6 +130,7 @@ final class GatewayPort implements ClientProtocol {
                             : new InsecureClient(
                                     loop,
                                     socket.peer().getAddress().getHostAddress(),
+                                    socket.clientPort(),
                                     print(socket.localAddress()));
         }
 

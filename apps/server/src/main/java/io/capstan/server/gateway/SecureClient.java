@@ -34,6 +34,11 @@ final class SecureClient implements RemoteClient {
     }
 
     @Override
+    public int port() {
+        return socket.clientPort();
+    }
+
+    @Override
     public String localAddress() {
         return GatewayPort.print(socket.localAddress());
     }

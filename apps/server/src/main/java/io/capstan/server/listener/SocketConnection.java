@@ -4,7 +4,6 @@ import io.capstan.client.Requester;
 import io.capstan.core.Bytes;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.TcpTimeouts;
-import io.capstan.kernel.memory.MemoryAccount;
 import io.capstan.server.port.network.Keepalive;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.NodeTls;
@@ -14,6 +13,7 @@ import io.capstan.serving.session.GatewaySession;
 import io.capstan.serving.session.LoginStep;
 import io.capstan.serving.session.PooledWork;
 import io.capstan.serving.session.Priority;
+import io.capstan.serving.session.SharedMessage;
 import io.capstan.serving.session.User;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// A client's connection, as its session and the rest of the node see it.
 public final class SocketConnection implements ClientConnection, SessionSocket {
     static final ThreadLocal<@Nullable SessionSocket> CURRENT = new ThreadLocal<>();
-
-    /// Batched answers beyond this need credit.
-    private static final int FREE_OUTPUT_BYTES = 256 << 10;
 
     /// A client that lags by more when another answer comes is disconnected.
     private static final int MAX_OUTPUT_BYTES = 64 << 20;
@@ -49,12 +46,13 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
 
     // Only for the loop:
     private boolean batches;
-    private final MemoryAccount outputCredit;
+    private boolean hasDroppedOutput;
+    private final OutputCredit outputCredit;
 
     SocketConnection(SocketChannel channel, OpenConnections shared) {
         this.channel = channel;
         this.shared = shared;
-        outputCredit = shared.memory().openAccount();
+        outputCredit = new OutputCredit(shared.memory());
         peer = channel.remoteAddress();
         handler = new SocketChannelHandler(channel, this, shared);
         driver = new SessionDriver(channel.eventLoop(), this);
@@ -95,7 +93,11 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
 
     @Override
     public void write(Bytes messages) {
-        if (batches && !chargeOutput(messages.length())) return;
+        if (batches
+                && !refuseUnless(
+                        mayQueue()
+                                && outputCredit.tryAdd(
+                                        messages.length(), handler.output().heldBytes()))) return;
         handler.output().write(messages);
         if (isWithinMessage) {
             isWithinMessage = false;
@@ -117,23 +119,30 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
         handler.output().batchWrites();
     }
 
-    private boolean chargeOutput(int bytes) {
-        long queued = handler.output().queuedBytes();
-        long missing =
-                handler.output().heldBytes() + bytes - FREE_OUTPUT_BYTES - outputCredit.heldBytes();
-        if (missing <= 0) return true;
-        if (!channel.isActive()) return false;
-        if (queued > MAX_OUTPUT_BYTES || !outputCredit.tryTake(missing)) {
-            refuse(RefusalReason.DEAF, "too many answers wait for the client");
-            return false;
-        }
-        return true;
+    @Override
+    public void writeShared(SharedMessage message) {
+        if (!batches) write(message.bytes());
+        else if (refuseUnless(
+                mayQueue() && outputCredit.tryAdd(message, handler.output().heldBytes())))
+            handler.output().write(message.bytes());
+    }
+
+    private boolean mayQueue() {
+        return !hasDroppedOutput
+                && channel.isActive()
+                && handler.output().queuedBytes() <= MAX_OUTPUT_BYTES;
+    }
+
+    /// No answer follows one that was dropped, also while TLS is still closing the socket.
+    private boolean refuseUnless(boolean isCharged) {
+        if (isCharged || hasDroppedOutput) return isCharged;
+        hasDroppedOutput = true;
+        if (channel.isActive()) refuse(RefusalReason.DEAF, "too many answers wait for the client");
+        return false;
     }
 
     void outputLeft() {
-        long needed = Math.max(0, handler.output().heldBytes() - FREE_OUTPUT_BYTES);
-        if (needed < outputCredit.heldBytes())
-            outputCredit.release(outputCredit.heldBytes() - needed);
+        outputCredit.shrinkTo(handler.output().heldBytes());
     }
 
     /// On a secure node, starts TLS if the client's first bytes do, and offers these protocols.

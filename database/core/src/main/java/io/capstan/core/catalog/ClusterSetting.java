@@ -79,7 +79,19 @@ public enum ClusterSetting {
             Type.DURATION,
             "2s",
             "10ms",
-            "a growing queue sheds once requests wait this long, or half their deadline");
+            "a growing queue sheds once requests wait this long, or half their deadline"),
+    REDIS_MAX_STEPS(
+            "redis.max_steps",
+            Type.COUNT,
+            "8000000",
+            "10000",
+            "the most work of one command, transaction or script of Redis"),
+    REDIS_MAX_MEMORY(
+            "redis.max_memory",
+            Type.SIZE,
+            "0B",
+            "0B",
+            "the most memory for one of them; 0B: the node's memory_budget, up to 1GiB");
 
     /// Each type is read as a number: 0 or 1, milliseconds, bytes, or the count itself.
     private enum Type {

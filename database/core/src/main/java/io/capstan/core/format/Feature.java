@@ -220,6 +220,16 @@ public enum Feature {
     /// Reports on the progress of connections, and relayed frames. An older node would refuse them.
     LINK_REPORTS(15),
 
+    /// The calls of Redis's program that carry their limits, and the commands that came with them.
+    /// An older node could not apply their entries.
+    REDIS_LIMITS(15),
+
+    /// The rows that say how long a table keeps its deletions. An older node would refuse them.
+    DELETION_GRACE(15),
+
+    /// CQL's batch logs for single regions. An older node would not replay them.
+    REGIONAL_BATCH_LOGS(15),
+
     /// The rows that say which jobs stand still. An older node would not remove them.
     STANDSTILLS(15),
 

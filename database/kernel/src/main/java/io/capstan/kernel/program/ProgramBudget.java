@@ -7,7 +7,8 @@ import io.capstan.core.Internal;
 ///
 /// The budget of commands decides their outcome, so a change of it needs a cluster version.
 @Internal
-public record ProgramBudget(long steps, long bytes, boolean mayWrite, WorkLimits limits) {
+public record ProgramBudget(
+        long steps, long bytes, int outputBytes, boolean mayWrite, WorkLimits limits) {
     public static final ProgramBudget COMMAND = new ProgramBudget(1 << 18, 64 << 20, true);
 
     /// For a query on the event loop. One that needs more starts again on a reader thread.
@@ -19,6 +20,12 @@ public record ProgramBudget(long steps, long bytes, boolean mayWrite, WorkLimits
     public static final int MAX_OUTPUT_BYTES = 4 << 20;
 
     public ProgramBudget(long steps, long bytes, boolean mayWrite) {
-        this(steps, bytes, mayWrite, WorkLimits.FULL);
+        this(steps, bytes, MAX_OUTPUT_BYTES, mayWrite, WorkLimits.FULL);
+    }
+
+    /// For a [long][ShardProgram#isLong] call, which keeps to limits of its own.
+    ProgramBudget lifted() {
+        return new ProgramBudget(
+                Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, mayWrite, limits);
     }
 }

@@ -99,8 +99,12 @@ public final class ProgramRows {
 
     /// Ends the run now if an output of at least so many bytes would end it later.
     public void requireOutputFits(long outputBytes) {
-        if (outputBytes > ProgramBudget.MAX_OUTPUT_BYTES)
+        if (outputBytes > budget.outputBytes())
             throw fail(true, "its output has at least " + outputBytes + " bytes");
+    }
+
+    public long usedSteps() {
+        return steps;
     }
 
     long costBytes() {

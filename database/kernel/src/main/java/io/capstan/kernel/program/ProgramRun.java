@@ -47,7 +47,7 @@ public sealed interface ProgramRun {
         try {
             Bytes output = program.run(arguments, rows);
             own =
-                    output.length() <= ProgramBudget.MAX_OUTPUT_BYTES
+                    output.length() <= budget.outputBytes()
                             ? new Returned(
                                     output, rows.writes(), rows.costBytes() + output.length())
                             : new Failed(

@@ -15,6 +15,10 @@ public final class RangePrograms {
     public static final int DELETE = 1;
     public static final int COUNT = 2;
 
+    /// A query for about how many bytes the rows take. Replicas differ in that, so the store
+    /// answers it, and a command gets nothing.
+    public static final int SIZE = 5;
+
     static final ShardProgram DELETION = new Step(4_096, true);
     static final ShardProgram COUNTING = new Step(262_144, false);
 

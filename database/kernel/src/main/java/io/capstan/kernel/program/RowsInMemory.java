@@ -68,7 +68,7 @@ public final class RowsInMemory implements RowSource {
                 this,
                 call.keys(),
                 time,
-                programs.limits().scaled(budget))) {
+                programs.budgetOf(call, budget))) {
             case ProgramRun.Returned returned -> returned;
             case ProgramRun.Failed failed ->
                     throw new IllegalStateException(failed.refusal(call.kind()).message());

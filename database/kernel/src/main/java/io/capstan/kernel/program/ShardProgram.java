@@ -41,6 +41,17 @@ public interface ShardProgram {
         return false;
     }
 
+    /// Whether the call has no [ProgramBudget], because it keeps to limits among its arguments. It
+    /// runs beside the event loop, and its caller gets an [OutputPart].
+    default boolean isLong(Bytes arguments) {
+        return false;
+    }
+
+    /// For how many requests of clients a rate limit charges the call.
+    default int requests(Bytes arguments) {
+        return 1;
+    }
+
     /// This program, with `test` as its [#freesSpace].
     default ShardProgram freeingSpaceIf(Predicate<Bytes> test) {
         ShardProgram program = this;
@@ -58,6 +69,16 @@ public interface ShardProgram {
             @Override
             public boolean isEssential(Bytes arguments) {
                 return program.isEssential(arguments);
+            }
+
+            @Override
+            public boolean isLong(Bytes arguments) {
+                return program.isLong(arguments);
+            }
+
+            @Override
+            public int requests(Bytes arguments) {
+                return program.requests(arguments);
             }
 
             @Override

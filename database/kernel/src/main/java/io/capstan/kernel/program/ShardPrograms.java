@@ -1,5 +1,6 @@
 package io.capstan.kernel.program;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
 import io.capstan.core.catalog.TableEntry;
@@ -10,6 +11,7 @@ import io.capstan.core.request.ProgramCall;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /// The programs that a node knows, by kind. All nodes of a cluster know the same ones.
 ///
@@ -21,7 +23,9 @@ public final class ShardPrograms {
     public static final ShardPrograms BUILT_IN =
             new ShardPrograms(new TreeMap<>(), new TreeMap<>(), WorkLimits.FULL)
                     .with(RangePrograms.DELETE, RangePrograms.DELETION)
-                    .with(RangePrograms.COUNT, RangePrograms.COUNTING);
+                    .with(RangePrograms.COUNT, RangePrograms.COUNTING)
+                    .with(OutputPart.FETCH, (_, _) -> Bytes.EMPTY)
+                    .with(RangePrograms.SIZE, (_, _) -> Bytes.EMPTY);
 
     static final int FIRST_OF_REDIS = 64;
     private static final int LAST_OF_REDIS = 79;
@@ -41,6 +45,7 @@ public final class ShardPrograms {
 
     /// What the cluster's version must allow, so that all nodes have the program of this kind.
     public static Feature featureOf(int kind) {
+        if (kind == OutputPart.FETCH || kind == RangePrograms.SIZE) return Feature.REDIS_LIMITS;
         return kind >= FIRST_OF_REDIS && kind <= LAST_OF_REDIS
                 ? Feature.REDIS
                 : Feature.SHARD_PROGRAMS;
@@ -96,11 +101,31 @@ public final class ShardPrograms {
 
     /// See [ShardProgram#isEssential].
     public boolean isEssential(ProgramCall call) {
+        return ask(call, ShardProgram::isEssential, false);
+    }
+
+    /// See [ShardProgram#isLong].
+    public boolean isLong(ProgramCall call) {
+        return ask(call, ShardProgram::isLong, false);
+    }
+
+    /// See [ShardProgram#requests].
+    public int requests(ProgramCall call) {
+        return Math.max(1, ask(call, ShardProgram::requests, 1));
+    }
+
+    /// What the call may use, if others have `usual`.
+    public ProgramBudget budgetOf(ProgramCall call, ProgramBudget usual) {
+        ProgramBudget scaled = limits.scaled(usual);
+        return isLong(call) ? scaled.lifted() : scaled;
+    }
+
+    private <T> T ask(ProgramCall call, BiFunction<ShardProgram, Bytes, T> question, T otherwise) {
         ShardProgram known = byKind.get(call.kind());
         try {
-            return known != null && known.isEssential(call.arguments());
+            return known == null ? otherwise : question.apply(known, call.arguments());
         } catch (RuntimeException malformedArguments) {
-            return false;
+            return otherwise;
         }
     }
 }

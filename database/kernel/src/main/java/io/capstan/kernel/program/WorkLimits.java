@@ -39,6 +39,10 @@ public record WorkLimits(int divisor) {
         if (divisor == 1) return full;
         long bytes = Math.max(full.bytes() / divisor, Math.min(full.bytes(), MIN_BUDGET_BYTES));
         return new ProgramBudget(
-                Math.max(MIN_BUDGET_STEPS, full.steps() / divisor), bytes, full.mayWrite(), this);
+                Math.max(MIN_BUDGET_STEPS, full.steps() / divisor),
+                bytes,
+                full.outputBytes(),
+                full.mayWrite(),
+                this);
     }
 }

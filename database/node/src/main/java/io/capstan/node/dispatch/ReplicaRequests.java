@@ -17,6 +17,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogChangeReads;
 import io.capstan.node.catalog.LostHistory;
@@ -55,6 +56,7 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
     private final Feeds feeds;
     private final FullDisks fullDisks = new FullDisks();
     private final QueryOutputs outputs = new QueryOutputs();
+    private final LongOutputs longOutputs;
 
     ReplicaRequests(
             RequestDispatcher requests,
@@ -64,7 +66,9 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
             RequestTracer tracer,
             StatisticsCollector statistics,
             Attestations attestations,
-            ClientId feedProofs) {
+            ClientId feedProofs,
+            NodeMemory memory) {
+        longOutputs = new LongOutputs(memory);
         this.requests = requests;
         this.self = self;
         this.replicas = replicas;
@@ -231,7 +235,8 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
             if (!tracer.isIdle()) tracer.replicaAnswered(request.id(), answer);
             attestations.answer(relay, request, answer).ifPresent(this::voteReceived);
         } else {
-            replicaAnswered(relay, request.id(), outputs.limited(request, answer, requests.now()));
+            Outcome part = longOutputs.inParts(request, answer, slot.programs, requests.now());
+            replicaAnswered(relay, request.id(), outputs.limited(request, part, requests.now()));
         }
     }
 

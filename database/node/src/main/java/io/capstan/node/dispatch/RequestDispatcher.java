@@ -18,6 +18,7 @@ import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.node.actor.ActorSlot;
@@ -85,6 +86,7 @@ public final class RequestDispatcher implements RouterContext {
             RequestTracer tracer,
             StatisticsCollector statistics,
             Keyring keys,
+            NodeMemory memory,
             CurrentTime now) {
         this.self = self;
         this.replicas = replicas;
@@ -112,7 +114,8 @@ public final class RequestDispatcher implements RouterContext {
                         tracer,
                         statistics,
                         attestations,
-                        feedProofs);
+                        feedProofs,
+                        memory);
         ofNode = new NodeRequests(this, actors, catalog, statistics);
         var emptyEntries = new ClientId(random.stream("empty entries").nextLong());
         participants = new Participants(this, actors, replicas, catalog, reads, emptyEntries);

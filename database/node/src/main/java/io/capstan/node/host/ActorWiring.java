@@ -80,6 +80,7 @@ final class ActorWiring {
                         base.tracer,
                         statistics,
                         storage.keys.newKeyring(),
+                        base.ports.memory(),
                         base.clock.now());
         overload =
                 new OverloadProtection(

@@ -84,4 +84,9 @@ record AdmissionEffects(
     public boolean isEssential(ProgramCall call) {
         return programs.isEssential(call);
     }
+
+    @Override
+    public int requests(ProgramCall call) {
+        return programs.requests(call);
+    }
 }

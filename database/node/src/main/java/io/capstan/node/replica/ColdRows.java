@@ -24,6 +24,7 @@ import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps a replica's reads from making the event loop wait for the disk. A read or an entry that
 /// needs a row which is not in memory waits until another thread has fetched it. To a read that is
@@ -180,7 +181,29 @@ final class ColdRows {
     }
 
     boolean delays(Step entry) {
-        return !waitingEntries.isEmpty() && entry.index() >= waitingEntries.element();
+        return context.store().programs().longEntry().isRunning()
+                || (!waitingEntries.isEmpty() && entry.index() >= waitingEntries.element());
+    }
+
+    /// Whether the next entry waits for another thread to run its program. `resume` runs after
+    /// that.
+    boolean runsAhead(@Nullable Step next, Runnable resume) {
+        return next instanceof Step.Apply entry
+                && entry.command() instanceof Command.Program program
+                && context.store()
+                        .programs()
+                        .longEntry()
+                        .delays(
+                                program.call(),
+                                entry.stamp(),
+                                context.programs(),
+                                (job, ended) ->
+                                        context.startRead(
+                                                job,
+                                                _ -> {
+                                                    ended.run();
+                                                    resume.run();
+                                                }));
     }
 
     private boolean fetches(List<Bytes> keys, Runnable then) {

@@ -114,6 +114,7 @@ public final class ReplicaSlot<M extends Message> {
     private final List<ActorOutbox.AnswerQuery> queries = new ArrayList<>();
     private final List<PendingRowRead> rowReads = new ArrayList<>();
     private boolean replacingState;
+    private Runnable resumeSteps = () -> {};
 
     /// A state that is opened or installed may have garbage, and never get another entry.
     private boolean changed = true;
@@ -272,7 +273,8 @@ public final class ReplicaSlot<M extends Message> {
     public void queueSteps(StoreWriter writer) {
         if (actor.out.steps.isEmpty()) return;
         steps.addAll(actor.out.steps);
-        coldRows().prepareFor(actor.out.steps, () -> writer.enqueue(this));
+        resumeSteps = () -> writer.enqueue(this);
+        coldRows().prepareFor(actor.out.steps, resumeSteps);
     }
 
     /// Every member holds these mutations: their written keys are forgotten, and deletions among
@@ -355,7 +357,7 @@ public final class ReplicaSlot<M extends Message> {
                         || (!steps.isEmpty() && coldRows().delays(steps.element()))
                         || store.mustWriteBefore(
                                 steps.peek() instanceof Step.Apply next ? next.command() : null);
-        return waits ? null : steps.poll();
+        return waits || coldRows().runsAhead(steps.peek(), resumeSteps) ? null : steps.poll();
     }
 
     private void commandApplied(Step.Apply apply, Outcome outcome, OutcomeReceiver outcomes) {

@@ -1,5 +1,6 @@
 package io.capstan.node.replica;
 
+import io.capstan.core.catalog.DeletionGrace;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
@@ -275,8 +276,15 @@ public final class VersionGc implements HostPart {
             horizon = HybridTime.min(horizon, held);
             slot.versionsRemovedUntil(horizon);
             recordHorizon(slot);
+            return horizon;
         }
-        return horizon;
+        Duration grace =
+                catalog.table(slot.store.descriptor().table())
+                        .map(table -> DeletionGrace.of(table.name(), catalog.rows()))
+                        .orElse(Duration.ZERO);
+        if (grace.compareTo(retention(slot)) <= 0) return horizon;
+        run.wasHeldBack |= !slot.store.rows().isClean();
+        return HybridTime.ofMillis(Math.max(0, now.millis() - grace.toMillis()));
     }
 
     /// The feed of a copy needs the deletions, however long the copy takes.

@@ -1,5 +1,6 @@
 package io.capstan.node.router;
 
+import io.capstan.core.catalog.DeletionGrace;
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.TableEntry;
@@ -68,6 +69,8 @@ public final class RequestValidator {
                         && catalog.wantedVersion() >= Feature.TABLE_FENCES.since())
                 && !(StandingJob.isChange(command)
                         && catalog.wantedVersion() >= Feature.STANDING_JOBS.since())
+                && !(DeletionGrace.isChange(command)
+                        && catalog.clusterVersion() >= Feature.DELETION_GRACE.since())
                 && !(GatewayAddresses.isChange(command)
                         && catalog.clusterVersion() >= Feature.GATEWAYS.since()))
             return Refusal.refused(

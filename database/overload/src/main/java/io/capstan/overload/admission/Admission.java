@@ -52,6 +52,11 @@ public final class Admission<T> {
         default boolean isEssential(ProgramCall call) {
             return false;
         }
+
+        /// How many requests of a gateway's clients share the call.
+        default int requests(ProgramCall call) {
+            return 1;
+        }
     }
 
     private final Node<T> node;
@@ -123,7 +128,7 @@ public final class Admission<T> {
         boolean isCharged = workClass != WorkClass.ESSENTIAL;
         RateLimiter.Bucket empty = isCharged ? limiter.emptiest(lane.table, user, now) : null;
         if (empty == null && startsAtOnce(lane, request, workClass, now)) {
-            if (isCharged) limiter.charge(lane.table, user, now);
+            if (isCharged) charge(request, user, now);
             node.admit(work, 0);
             return;
         }
@@ -137,7 +142,7 @@ public final class Admission<T> {
         } else if (empty != null && !mayWait) {
             node.shedFor(empty.limit, work, kind, delay);
         } else if (!isShed(work, lane, workClass, patience, now)) {
-            limiter.charge(lane.table, user, now);
+            charge(request, user, now);
             hold(Waiting.of(work, request, workClass, lane, now, delay, patience, timeoutNanos));
         }
     }
@@ -156,6 +161,13 @@ public final class Admission<T> {
         long patience = patienceNanos(timeoutNanos);
         if (!memory.contains(request.id()) && !isShed(work, lane, workClass, patience, now))
             hold(Waiting.of(work, request, workClass, lane, now, 0, patience, timeoutNanos));
+    }
+
+    private void charge(Request request, String user, long now) {
+        if (limiter.isEmpty()) return;
+        ProgramCall call = ProgramCall.of(request.operation());
+        for (int left = call == null ? 1 : node.requests(call); left > 0; left--)
+            limiter.charge(request.table(), user, now);
     }
 
     private WorkClass classOf(Request request, boolean isBackground) {

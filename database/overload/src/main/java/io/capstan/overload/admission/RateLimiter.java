@@ -75,6 +75,10 @@ final class RateLimiter {
         return buckets.isEmpty() ? null : visit(table, user, false, now);
     }
 
+    boolean isEmpty() {
+        return buckets.isEmpty();
+    }
+
     /// Takes a token from every bucket of the request.
     void charge(TableId table, String user, long now) {
         if (!buckets.isEmpty()) visit(table, user, true, now);

@@ -122,6 +122,7 @@ public final class ColdReads {
             case Command.Merge merge -> any -> readRows(any, merge);
             case Command.Program program ->
                     known.find(program.call().kind())
+                            .filter(_ -> !known.isLong(program.call()))
                             .map(found -> runOf(found, program.call(), stamp, known))
                             .orElse(null);
             case TransactionCommand step

@@ -53,6 +53,7 @@ final class DeletedRanges {
     private final TreeSet<Bytes> unchecked = new TreeSet<>();
 
     private long minRows = MIN_ROWS;
+    private boolean searches = true;
 
     /// The range that holds only rows without a value at this time, and this key; null if none is
     /// known.
@@ -86,7 +87,17 @@ final class DeletedRanges {
         Map.Entry<Bytes, Range> before = ranges.floorEntry(key);
         if (before != null && before.getValue().contains(key))
             ranges.put(before.getKey(), before.getValue().with(deletion, since));
-        else unchecked.add(key);
+        else if (searches) unchecked.add(key);
+    }
+
+    /// Leaves it to scans to find the ranges among these writes' deletions.
+    void withoutSearch(Runnable writes) {
+        searches = false;
+        try {
+            writes.run();
+        } finally {
+            searches = true;
+        }
     }
 
     /// Whether there are enough new deletions to look for ranges around them.

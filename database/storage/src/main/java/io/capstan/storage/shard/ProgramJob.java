@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A long run of a shard program that does not write, on a snapshot of the store. The host's loop
-/// creates it, and a reader thread runs it.
+/// A long run of a shard program, on a snapshot of the store. The host's loop creates it, and a
+/// reader thread runs it.
 public final class ProgramJob implements Readers.Job {
     private final KvStore.Snapshot snapshot;
     private final Supplier<ProgramRun> work;
@@ -43,7 +43,7 @@ public final class ProgramJob implements Readers.Job {
     public Result run(RowProgramRunner programs, int maxRows, LongSupplier nanos) {
         try (snapshot) {
             run = work.get();
-        } catch (RuntimeException _) {
+        } catch (RuntimeException | OutOfMemoryError _) {
             run = null;
         }
         return Result.WRITTEN;

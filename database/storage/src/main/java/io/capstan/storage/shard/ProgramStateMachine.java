@@ -18,6 +18,7 @@ import io.capstan.kernel.port.KvStore;
 import io.capstan.kernel.program.Deadline;
 import io.capstan.kernel.program.ProgramBudget;
 import io.capstan.kernel.program.ProgramRun;
+import io.capstan.kernel.program.RangePrograms;
 import io.capstan.kernel.program.RowSource;
 import io.capstan.kernel.program.ShardProgram;
 import io.capstan.kernel.program.ShardPrograms;
@@ -59,6 +60,7 @@ public final class ProgramStateMachine {
     private final ShardStore shard;
     private final DedupRecords dedup;
     private final RecentOutputs recent = new RecentOutputs();
+    private final LongEntry longEntry;
 
     /// The cost of the commands since the last batch, also of those that have failed.
     long pendingCostBytes;
@@ -66,6 +68,26 @@ public final class ProgramStateMachine {
     ProgramStateMachine(ShardStore shard, DedupRecords dedup) {
         this.shard = shard;
         this.dedup = dedup;
+        longEntry = new LongEntry(shard);
+    }
+
+    public LongEntry longEntry() {
+        return longEntry;
+    }
+
+    /// A job with the same result as applying the call next would have. Empty if only the loop can
+    /// tell that result.
+    Optional<ProgramJob> commandJob(ProgramCall call, ShardPrograms known, HybridTime stamp) {
+        if (refusal(call, known).isPresent()
+                || !shard.transactions().prepared().isEmpty()
+                || shard.appliedStamp().isAfter(stamp)) return Optional.empty();
+        return Optional.of(
+                job(
+                        find(call, known),
+                        call.arguments(),
+                        keysHere(call),
+                        stamp,
+                        known.budgetOf(call, ProgramBudget.COMMAND)));
     }
 
     Outcome apply(
@@ -80,19 +102,23 @@ public final class ProgramStateMachine {
         if (divided.isPresent()) return recorded(command, divided.get());
         try {
             ProgramRun run =
-                    ProgramRun.of(
-                            program,
-                            call.arguments(),
-                            unreservedRows(stamp),
-                            keysHere(call),
-                            stamp,
-                            known.limits().scaled(ProgramBudget.COMMAND));
+                    longEntry
+                            .runOf(index)
+                            .orElseGet(() ->
+                                    ProgramRun.of(
+                                            program,
+                                            call.arguments(),
+                                            unreservedRows(stamp),
+                                            keysHere(call),
+                                            stamp,
+                                            known.budgetOf(call, ProgramBudget.COMMAND)));
             pendingCostBytes += run.costBytes();
             return switch (run) {
                 case ProgramRun.Failed failed -> recorded(command, failed.refusal(call.kind()));
                 case ProgramRun.Returned(Bytes output, List<Mutation> writes, _) -> {
                     requireUnreserved(new Command.EvaluatedWrite(command.tag(), writes));
-                    KvStateMachine.write(writes, shard.rows().writes(stamp, history));
+                    if (known.isLong(call)) shard.rows().writeMany(writes, stamp, history);
+                    else KvStateMachine.write(writes, shard.rows().writes(stamp, history));
                     yield recorded(command, output, index, stamp);
                 }
             };
@@ -116,7 +142,8 @@ public final class ProgramStateMachine {
     private Outcome recorded(Command.Program command, Bytes output, long index, HybridTime stamp) {
         Outcome outcome = shard.done(new Result.ProgramOutput(output), index, stamp);
         boolean fits = output.length() <= MAX_RECORDED_OUTPUT_BYTES;
-        if (!fits) recent.add(command.tag().id(), output, stamp);
+        if (!fits && output.length() <= ProgramBudget.MAX_OUTPUT_BYTES)
+            recent.add(command.tag().id(), output, stamp);
         dedup.record(
                 command.tag(), fits ? outcome : shard.done(new Result.OutputLost(), index, stamp));
         return outcome;
@@ -194,6 +221,11 @@ public final class ProgramStateMachine {
 
     /// Runs a query at once; empty if it needs more than the host's loop can spare.
     public Optional<ProgramRun> runShort(ProgramCall call, ShardPrograms known, HybridTime now) {
+        if (known.isLong(call)) return Optional.empty();
+        if (call.kind() == RangePrograms.SIZE)
+            return Optional.of(
+                    new ProgramRun.Returned(
+                            Bytes.ofLong(shard.usedBytes(keysHere(call))), List.of(), 0));
         ProgramBudget budget = known.limits().scaled(shortBudget());
         HybridTime time = HybridTime.max(now, shard.appliedStamp());
         RowSource rows = shard.rows().programRows(time).passingAtMost(budget.steps());
@@ -234,7 +266,7 @@ public final class ProgramStateMachine {
                 call.arguments(),
                 keysHere(call),
                 now,
-                known.limits().scaled(ProgramBudget.QUERY));
+                known.budgetOf(call, ProgramBudget.QUERY));
     }
 
     /// The same for a program that no request has named, on keys of this shard.

@@ -5,6 +5,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
@@ -207,6 +208,12 @@ public final class ShardRows {
         return changes.writesAt(stamp, history);
     }
 
+    /// For so many writes that a search for [DeletedRanges] among them would stall the loop.
+    void writeMany(List<Mutation> writes, HybridTime stamp, RunningDigest history) {
+        changes.deletedRanges()
+                .withoutSearch(() -> KvStateMachine.write(writes, writes(stamp, history)));
+    }
+
     /// The log has reached this stamp, which decides which of the newest rows have expired.
     void advanceTo(HybridTime stamp) {
         changes.advanceTo(stamp);
@@ -365,7 +372,8 @@ public final class ShardRows {
         if (version.allows(Feature.CLEAN_MARKS) && isClean()) cleanMark.put(batch);
     }
 
-    private boolean isClean() {
+    /// Whether nothing is left for the garbage collector.
+    public boolean isClean() {
         return changes.isEmpty() && changes.toClean.isEmpty();
     }
 

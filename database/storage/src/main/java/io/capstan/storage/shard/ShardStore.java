@@ -241,6 +241,7 @@ public final class ShardStore {
                                 command instanceof Command.Program program
                                         ? programs.apply(index, stamp, program, known, history)
                                         : execute(index, stamp, command, history));
+        programs.longEntry().forget();
         advance(index, term, stamp, history.add(digestOf(outcome)));
         return outcome;
     }
@@ -403,6 +404,12 @@ public final class ShardStore {
     /// The live rows of a memory table; 0 for any other.
     int rowsOnHeap() {
         return store instanceof HeapStore heap ? heap.liveRows() : 0;
+    }
+
+    /// A memory table gives up its old versions on demand, so they do not count.
+    long usedBytes(KeyRange keys) {
+        long all = estimatedBytes(keys);
+        return store instanceof HeapStore heap ? Math.min(all, heap.liveBytes()) : all;
     }
 
     public ProgramStateMachine programs() {

@@ -68,6 +68,10 @@ final class UnflushedVersions {
         return cache.contains(routingKey);
     }
 
+    DeletedRanges deletedRanges() {
+        return deletedRanges;
+    }
+
     ScanCache.Partition scanned() {
         return scanned;
     }

@@ -104,7 +104,20 @@ public final class KeyspaceReplicas {
                 .flatMap(keyspace -> declarations(keyspace).stream())
                 .filter(each ->
                         !stored(each).equals(Optional.of(each.replicas)) && !isOverridden(each))
+                .map(this::withoutLoss)
                 .toList();
+    }
+
+    /// A table from before declarations keeps its replicas until the next `ALTER KEYSPACE`. Its
+    /// keyspace may name fewer without anyone's wish: an alteration without a factor has stored 1.
+    private Declaration withoutLoss(Declaration wanted) {
+        int present = node.view().table(wanted.table).orElseThrow().policy().replicas();
+        List<Locality> nodes = node.view().nodes().stream().map(ClusterNode::locality).toList();
+        if (stored(wanted).isPresent() || wanted.replicas.among(nodes).heldBy(nodes) >= present)
+            return wanted;
+        return new Declaration(
+                wanted.table,
+                new DeclaredReplicas(present, new TreeMap<>(), DeclaredReplicas.Origin.ALTERATION));
     }
 
     private boolean isOverridden(Declaration declaration) {

@@ -40,6 +40,7 @@ public final class SchemaJobs {
     private final SchemaWriter writer;
     private final RowStore store;
     private final KeyspaceReplicas replicas;
+    private final TableGraces graces;
     private final Set<String> awaitingClaim = new TreeSet<>();
 
     public SchemaJobs(
@@ -53,6 +54,7 @@ public final class SchemaJobs {
         this.follower = follower;
         this.writer = writer;
         this.store = store;
+        graces = new TableGraces(node, follower);
     }
 
     public void start() {
@@ -63,6 +65,7 @@ public final class SchemaJobs {
     private void look() {
         if (!node.isFirstGateway() || isRestoring()) return;
         replicas.correct(this::look);
+        graces.correct(this::look);
         for (String table : follower.unclaimed())
             if (awaitingClaim.add(table))
                 node.loop().schedule(CLAIM_WAIT, () -> discardIfUnclaimed(table));

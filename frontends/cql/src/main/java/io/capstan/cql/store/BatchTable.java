@@ -17,7 +17,6 @@ import io.capstan.serving.cluster.GatewayLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 
 /// The table in which CQL keeps the records of the [BatchLog].
 record BatchTable(TableRequests requests) implements BatchLog.Store<BatchTable.Entry> {
@@ -33,7 +32,8 @@ record BatchTable(TableRequests requests) implements BatchLog.Store<BatchTable.E
         var writer = new RowWriter(requests);
         return recordOf(writes)
                 .then(record ->
-                        writer.askForRoom(writes, level).then(_ -> store(record, level, step)))
+                        writer.askForRoom(writes, level)
+                                .then(_ -> store(writes, record, level, step)))
                 .then(entry -> {
                     Promise<Nothing> written = writer.write(writer.promised(writes), level, step);
                     return StoreFailure.restated(
@@ -45,7 +45,7 @@ record BatchTable(TableRequests requests) implements BatchLog.Store<BatchTable.E
     /// Leaves the writes to [Replay]. No replica can be asked for room.
     Promise<Nothing> postpone(List<RowWrite> writes, StoreOutcome.Step step) {
         return recordOf(writes)
-                .then(record -> store(record, Level.ANY, step))
+                .then(record -> store(writes, record, Level.ANY, step))
                 .map(_ -> Nothing.NOTHING);
     }
 
@@ -56,38 +56,32 @@ record BatchTable(TableRequests requests) implements BatchLog.Store<BatchTable.E
         return Promise.of(record);
     }
 
-    private Promise<Entry> store(Bytes record, Level level, StoreOutcome.Step step) {
+    private Promise<Entry> store(
+            List<RowWrite> writes, Bytes record, Level level, StoreOutcome.Step step) {
         StoreOutcome.Step named =
                 step == StoreOutcome.Step.BATCH ? StoreOutcome.Step.BATCH_LOG : step;
-        return log().then(log -> {
-            Bytes key = newKey(log);
-            Level copies =
-                    requests.replicas().alive(log, key, Level.ONE).size() > 1
-                            ? Level.TWO
-                            : Level.ONE;
-            var stored =
-                    requests.submit(
-                            log,
-                            key,
-                            Requests.put(key, record),
-                            copies,
-                            StoreOutcome.Step.BATCH_LOG);
-            return StoreFailure.restated(
-                    stored.map(_ -> new Entry(log, key)),
-                    failure ->
-                            failure instanceof StoreOutcome.Timeout
-                                    ? RowWriter.uncertain(failure, level, named)
-                                    : failure);
-        });
-    }
-
-    Promise<TableEntry> log() {
-        Optional<TableEntry> known = requests.node().view().table(TABLE);
-        if (known.isPresent()) return Promise.of(known.get());
-        CellTables tables = new CellTables(requests);
-        SortedMap<String, String> options = tables.spread(REPLICATION);
-        options.put("conflict", "lww");
-        return tables.ensure(TABLE, options);
+        return new BatchRegions(requests)
+                .logFor(writes)
+                .then(log -> {
+                    Bytes key = newKey(log);
+                    Level copies =
+                            requests.replicas().alive(log, key, Level.ONE).size() > 1
+                                    ? Level.TWO
+                                    : Level.ONE;
+                    var stored =
+                            requests.submit(
+                                    log,
+                                    key,
+                                    Requests.put(key, record),
+                                    copies,
+                                    StoreOutcome.Step.BATCH_LOG);
+                    return StoreFailure.restated(
+                            stored.map(_ -> new Entry(log, key)),
+                            failure ->
+                                    failure instanceof StoreOutcome.Timeout
+                                            ? RowWriter.uncertain(failure, level, named)
+                                            : failure);
+                });
     }
 
     /// A key in a shard with as many live replicas as possible, if it can be with one on this node.

@@ -58,14 +58,16 @@ public final class ClusterRowStore implements RowStore {
     /// The batch log is made now, so that it is there when the cluster is cut in two.
     @Override
     public Promise<Nothing> create(String table, DeclaredReplicas replication) {
-        return new BatchTable(requests)
-                .log()
+        return new BatchRegions(requests)
+                .prepare(replication)
                 .then(_ -> new CellTables(requests).create(table, replication));
     }
 
     @Override
     public Promise<Nothing> alter(String table, DeclaredReplicas replication) {
-        return new CellTables(requests).alter(table, replication);
+        return new CellTables(requests)
+                .alter(table, replication)
+                .then(_ -> new BatchRegions(requests).prepare(replication));
     }
 
     @Override

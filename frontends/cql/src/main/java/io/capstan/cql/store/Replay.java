@@ -49,9 +49,7 @@ final class Replay {
 
     void start() {
         every(BatchLog.INTERVAL, new CellTables(requests)::declareOwnTables);
-        every(
-                BatchLog.INTERVAL,
-                () -> scanAll(view.table(BatchTable.TABLE).stream().toList(), this::replayBatch));
+        every(BatchLog.INTERVAL, () -> scanAll(view.tables(BatchTable.TABLE), this::replayBatch));
         every(REGISTER_INTERVAL, this::replayRegisters);
     }
 

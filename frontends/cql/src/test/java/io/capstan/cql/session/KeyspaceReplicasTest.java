@@ -1,6 +1,7 @@
 package io.capstan.cql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.client.RequestFailure;
 import io.capstan.core.catalog.TableEntry;
@@ -81,5 +82,37 @@ class KeyspaceReplicasTest {
         options.put("replicas", "1");
         cluster.await(node.cluster().ensureTable(table.name(), options));
         awaitRegions("cql.k.", "eu eu us");
+    }
+
+    @Test
+    void aTableWithoutADeclarationLosesNoReplicaUnasked() {
+        client.run("CREATE" + WITH + "'eu': 1}", "CREATE TABLE k.t (p int PRIMARY KEY)");
+        TableEntry table = node.view().tables("cql.k.").getFirst();
+        cluster.await(RequestFailure.outcomeOf(node.cluster().dropTable(table)));
+        Map<String, String> options = PolicyOptions.toOptions(table.policy());
+        options.put("replicas", "3");
+        cluster.await(node.cluster().ensureTable(table.name(), options));
+        cluster.runFor(Duration.ofSeconds(30));
+        assertThat(regions("cql.k.")).containsExactly("eu eu us");
+        client.run("ALTER" + WITH + "'eu': 1}");
+        awaitRegions("cql.k.", "eu");
+    }
+
+    @Test
+    void aBatchIsLoggedOnlyWhereItsKeyspacesAre() {
+        client.run("CREATE" + WITH + "'us': 1}", "CREATE TABLE k.t (p int PRIMARY KEY)");
+        cluster.await(
+                RequestFailure.outcomeOf(
+                        node.cluster().dropTable(node.view().table("cql-batches").orElseThrow())));
+        cluster.runFor(Duration.ofSeconds(2));
+        String batch =
+                "BEGIN BATCH INSERT INTO k.t (p) VALUES (1) INSERT INTO %s.t (p) VALUES (2) APPLY BATCH";
+        client.run(batch.formatted("k"));
+        assertThat(regions("cql-batches")).containsExactly("us");
+        client.run(
+                "CREATE" + WITH.replace(" k ", " e ") + "'eu': 1}",
+                "CREATE TABLE e.t (p int PRIMARY KEY)");
+        assertThatThrownBy(() -> client.run(batch.formatted("e")))
+                .hasMessageContaining("no data centre in common");
     }
 }

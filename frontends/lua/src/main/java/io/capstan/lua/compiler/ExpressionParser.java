@@ -250,9 +250,12 @@ final class ExpressionParser {
         boolean more = !tokens.at("}");
         while (more) {
             if (code.height() - table > LIST_GROUP) stored += storeItems(table, stored);
-            boolean isEntry = atEntry(); Operand item = isEntry ? entry(table) : expression(0);
+            boolean isEntry = atEntry();
+            Operand item = isEntry ? entry(table) : expression(0);
             more = (tokens.accept(",") || tokens.accept(";")) && !tokens.at("}");
-            if (isEntry) creation.b++; else if (more || !(item instanceof Operand.Multiple)) creation.a++; if (more) push(item);
+            if (isEntry) creation.b++;
+            else if (more || !(item instanceof Operand.Multiple)) creation.a++;
+            if (more) push(item);
             else pushAll(item);
         }
         tokens.expectClosing("}", "{", line);

@@ -25,7 +25,7 @@ public enum Op {
     /// Replaces an object by its method and itself.
     METHOD(1),
     /// For a constructor with `a` items and `b` entries.
-NEW_TABLE(1),
+    NEW_TABLE(1),
     /// Pops a key and a value into the new table in slot `a`.
     SET_ENTRY(-2),
     /// Pops all above slot `a` into the new table there, from index `b` on.

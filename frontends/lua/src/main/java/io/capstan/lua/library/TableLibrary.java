@@ -122,14 +122,20 @@ public final class TableLibrary {
         throw LuaError.library("'setn' is obsolete");
     }
 
-    /// Unless the run follows the reference interpreter, a bottom-up merge sort: it needs no recursion, and ends whatever the comparator answers. The
-    /// JDK's sort is free to compare in another order in another release.
+    /// Unless the run follows the reference interpreter, a bottom-up merge sort: it needs no
+    /// recursion, and ends whatever the comparator answers. The JDK's sort is free to compare in
+    /// another order in another release.
     private static Object sort(Arguments args) {
         Table table = args.table(1);
         Budget budget = args.budget();
         if (!args.isNil(2)) args.function(2);
         int length = table.length();
-        if (budget.followsReference()) { new Quicksort(table, budget, (first, second) -> precedes(first, second, args)).sort(1, length); return Builtin.NOTHING; } budget.allocate(16L * length);
+        if (budget.followsReference()) {
+            new Quicksort(table, budget, (first, second) -> precedes(first, second, args))
+                    .sort(1, length);
+            return Builtin.NOTHING;
+        }
+        budget.allocate(16L * length);
         var items = new Object[length];
         var merged = new Object[length];
         for (int i = 0; i < length; i++) items[i] = table.at(i + 1L, budget);

@@ -15,23 +15,32 @@ public final class Budget {
     private static final int STRING_HEADER_BYTES = 40;
     private static final int SCANNED_BYTES_PER_STEP = 16;
 
-    private final boolean followsReference; private long steps;
+    private final boolean followsReference;
+    private long steps;
     private long bytes;
     private int objects;
 
-    public Budget(long steps, long bytes) { this(steps, bytes, true); }
+    public Budget(long steps, long bytes) {
+        this(steps, bytes, true);
+    }
 
-public Budget(long steps, long bytes, boolean followsReference) { this.followsReference = followsReference;
+    public Budget(long steps, long bytes, boolean followsReference) {
+        this.followsReference = followsReference;
         this.steps = steps;
         this.bytes = bytes;
     }
 
     /// For work whose size is bounded in another way, such as building a library.
     public static Budget unlimited() {
-        return new Budget(Long.MAX_VALUE, Long.MAX_VALUE, false); }
+        return new Budget(Long.MAX_VALUE, Long.MAX_VALUE, false);
+    }
 
-/// Whether the run chooses as the reference interpreter does where Lua's manual allows several results: the length of a table with holes, and the order of ties in a sort. Runs that were logged without this must keep their results and charges.
-public boolean followsReference() { return followsReference; }
+    /// Whether the run chooses as the reference interpreter does where Lua's manual allows several
+    /// results: the length of a table with holes, and the order of ties in a sort. Runs that were
+    /// logged without this must keep their results and charges.
+    public boolean followsReference() {
+        return followsReference;
+    }
 
     public long remainingSteps() {
         return steps;

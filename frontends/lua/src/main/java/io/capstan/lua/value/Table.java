@@ -27,13 +27,18 @@ public final class Table extends Reference {
     private Object[] array = EMPTY;
     private int length;
     private @Nullable Table metatable;
-    private boolean frozen; private @Nullable TableShape shape;
+    private boolean frozen;
+    private @Nullable TableShape shape;
 
-/// Whether it may have a hole, and so several borders.
-private boolean isIrregular;
+    /// Whether it may have a hole, and so several borders.
+    private boolean isIrregular;
 
     public Table(Budget budget) {
-        this(budget.allocateObject(TABLE_BYTES), new HashPart()); if (budget.followsReference()) { budget.allocate(TABLE_BYTES); shape = new TableShape(this, budget); }
+        this(budget.allocateObject(TABLE_BYTES), new HashPart());
+        if (budget.followsReference()) {
+            budget.allocate(TABLE_BYTES);
+            shape = new TableShape(this, budget);
+        }
     }
 
     private Table(int number, HashPart hash) {
@@ -76,13 +81,19 @@ private boolean isIrregular;
         this.metatable = metatable;
     }
 
-    public int length() { return isIrregular && shape != null ? shape.border() : length; }
+    public int length() {
+        return isIrregular && shape != null ? shape.border() : length;
+    }
 
-/// Its constructor has so many items, without a last call, and so many entries with keys.
-public void expect(int items, int entries) { if (shape != null && items + entries > 0) shape.reserve(items, entries); }
+    /// Its constructor has so many items, without a last call, and so many entries with keys.
+    public void expect(int items, int entries) {
+        if (shape != null && items + entries > 0) shape.reserve(items, entries);
+    }
 
-/// Its constructor is about to set the items up to this one.
-public void expectItems(int last) { if (shape != null) shape.extendArray(last); }
+    /// Its constructor is about to set the items up to this one.
+    public void expectItems(int last) {
+        if (shape != null) shape.extendArray(last);
+    }
 
     public Object get(Object key, Budget budget) {
         int index = index(key);
@@ -96,7 +107,10 @@ public void expectItems(int last) { if (shape != null) shape.extendArray(last); 
 
     public void set(Object key, Object value, Budget budget) {
         requireWritable();
-        int index = index(key); if (shape != null && key != NIL && !(key instanceof Double given && given.isNaN())) shape.place(key); isIrregular |= value == NIL ? index >= 1 && index < length : index > length + 1;
+        int index = index(key);
+        if (shape != null && key != NIL && !(key instanceof Double given && given.isNaN()))
+            shape.place(key);
+        isIrregular |= value == NIL ? index >= 1 && index < length : index > length + 1;
         if (index >= 1 && index <= length) {
             array[index - 1] = value;
             while (length > 0 && array[length - 1] == NIL) length--;
@@ -119,7 +133,8 @@ public void expectItems(int last) { if (shape != null) shape.extendArray(last); 
     /// part, so that `#{1, nil, 3}` is 3, as scripts expect.
     public void setListItem(int index, Object value, Budget budget) {
         requireWritable();
-        isIrregular |= length < index - 1; while (value != NIL && length < index - 1) append(NIL, budget);
+        isIrregular |= length < index - 1;
+        while (value != NIL && length < index - 1) append(NIL, budget);
         setAt(index, value, budget);
     }
 

@@ -74,7 +74,11 @@ final class Interpreter {
                     slots[top - 1] = operations.index(slots[top], in.constant(), in);
                     top++;
                 }
-                case NEW_TABLE -> { var table = new Table(budget); table.expect(in.a(), in.b()); slots[top++] = table; }
+                case NEW_TABLE -> {
+                    var table = new Table(budget);
+                    table.expect(in.a(), in.b());
+                    slots[top++] = table;
+                }
                 case SET_ENTRY -> {
                     top -= 2;
                     ((Table) slots[in.a()]).set(slots[top], slots[top + 1], budget);
@@ -171,7 +175,8 @@ final class Interpreter {
     private void setList(Object[] slots, int top, Instruction in) {
         var table = (Table) slots[in.a()];
         int first = in.a() + 1;
-        budget.steps(top - first); table.expectItems(in.b() + top - first - 1);
+        budget.steps(top - first);
+        table.expectItems(in.b() + top - first - 1);
         for (int i = first; i < top; i++) table.setListItem(in.b() + i - first, slots[i], budget);
     }
 

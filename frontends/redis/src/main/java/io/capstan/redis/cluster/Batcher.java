@@ -12,14 +12,19 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.redis.command.Call;
+import io.capstan.redis.command.Command;
+import io.capstan.redis.command.CommandTable;
+import io.capstan.redis.command.Lookups;
 import io.capstan.redis.data.stream.ReadCommands;
 import io.capstan.redis.program.Answer;
+import io.capstan.redis.program.Batch;
 import io.capstan.redis.program.Output;
 import io.capstan.redis.program.Unit;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.ReplyReader;
 import io.capstan.redis.store.Database;
+import io.capstan.redis.store.Limits;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.session.User;
@@ -36,7 +41,25 @@ import java.util.Optional;
 ///
 /// Invariant: a unit is sent again only if it has certainly not run.
 public final class Batcher {
-    private record Waiting(Submission submission, Promise<List<Answer>> answers) {}
+    /// Under a rate limit, a batch has the submissions of at most this fraction of a second,
+    /// because it is admitted as a whole.
+    private static final int BATCHES_PER_SECOND = 10;
+
+    /// With one of the marks of [Limits], it has one unit and goes alone.
+    private record Waiting(
+            Submission submission, Promise<List<Answer>> answers, boolean isLong, boolean isFull) {
+        Waiting with(Submission other) {
+            return new Waiting(other, answers, isLong, isFull);
+        }
+
+        Waiting asLong() {
+            return new Waiting(submission.first(1), answers, true, isFull);
+        }
+
+        Unit firstUnit() {
+            return submission.units().getFirst();
+        }
+    }
 
     private record Sender(User user, Database.Mode mode) {}
 
@@ -45,10 +68,16 @@ public final class Batcher {
         private List<Waiting> waiting = new ArrayList<>();
         private int units;
         private int bytes;
+        private final long maxSubmissions;
+
+        Lane(long maxSubmissions) {
+            this.maxSubmissions = maxSubmissions;
+        }
 
         void add(Waiting next) {
             int nextBytes = next.submission.bytes();
-            if (units + next.submission.units().size() > Submission.MAX_UNITS
+            if (waiting.size() >= maxSubmissions
+                    || units + next.submission.units().size() > Submission.MAX_UNITS
                     || bytes + nextBytes > Submission.MAX_BYTES) flush();
 
             waiting.add(next);
@@ -67,9 +96,15 @@ public final class Batcher {
 
     private final GatewayNode node;
     private final DatabaseTable table;
+    private final CommandTable commands;
+    private final Lookups lookups;
+    private final Calls calls;
     private final Map<Sender, Lane> lanes = new LinkedHashMap<>();
 
-    Batcher(GatewayNode node, DatabaseTable table) {
+    Batcher(GatewayNode node, DatabaseTable table, CommandTable commands, Lookups lookups) {
+        this.commands = commands;
+        this.lookups = lookups;
+        calls = new Calls(node, table);
         this.node = node;
         this.table = table;
     }
@@ -77,8 +112,11 @@ public final class Batcher {
     /// Gives the answers to the first units, at least one. The others have not run. It never fails,
     /// and never ends before the call has returned.
     public Promise<List<Answer>> submit(Submission submission) {
-        Waiting waiting = new Waiting(submission, new Promise<>());
-        add(waiting);
+        Waiting waiting = new Waiting(submission, new Promise<>(), false, false);
+        add(
+                LongCall.needsUpload(waiting.firstUnit()) && table.hasLimits()
+                        ? waiting.asLong()
+                        : waiting);
         return waiting.answers;
     }
 
@@ -92,8 +130,6 @@ public final class Batcher {
                 });
     }
 
-    /// Under a rate limit, the submissions of a user who has logged in go alone, because it counts
-    /// requests.
     private void add(Waiting waiting) {
         User user = waiting.submission.user();
         boolean hasLoggedIn = !user.equals(Users.ANYONE);
@@ -104,7 +140,7 @@ public final class Batcher {
                                     + Permissions.denial(
                                             user.name(), Grant.on(Privilege.READ, table.name())));
             node.loop().execute(() -> fail(List.of(waiting), denial));
-        } else if (hasLoggedIn && node.view().isRateLimited(table.name(), user.name())) {
+        } else if (waiting.isLong || waiting.isFull) {
             send(List.of(waiting));
         } else {
             lanes.computeIfAbsent(
@@ -115,7 +151,13 @@ public final class Batcher {
 
     private Lane laneForThisTurn(Sender sender) {
         node.loop().execute(() -> Objects.requireNonNull(lanes.remove(sender)).flush());
-        return new Lane();
+        long perSecond = node.view().rateLimit(table.name(), sender.user.name());
+        if (table.hasLimits()) return new Lane(perSecond / BATCHES_PER_SECOND);
+        // A call without limits counts as one request.
+        return new Lane(
+                perSecond == Long.MAX_VALUE || sender.user.equals(Users.ANYONE)
+                        ? Long.MAX_VALUE
+                        : 1);
     }
 
     /// Commands without keys need none, but would create the table.
@@ -138,8 +180,20 @@ public final class Batcher {
             units.addAll(each.submission.units());
             freesSpace &= each.submission.freesSpace();
         }
-        Submission first = batch.getFirst().submission;
-        table.run(entry, first.user(), first.mode(), freesSpace, units)
+        Waiting head = batch.getFirst();
+        Submission first = head.submission;
+        Limits limits = table.hasLimits() ? table.limits(head.isLong, head.isFull) : null;
+        calls.send(
+                        entry.id(),
+                        first.user(),
+                        new Batch(
+                                first.mode(),
+                                freesSpace || head.isFull,
+                                table.number(),
+                                DatabaseTable.roomBytes(entry),
+                                limits,
+                                batch.size(),
+                                units))
                 .whenDone(
                         done -> answered(batch, done),
                         why -> failed(batch, why, first.mode() == Database.Mode.COMMAND));
@@ -151,11 +205,13 @@ public final class Batcher {
             return;
         }
         switch (Output.decode(output)) {
-            case Output.Answered(List<Answer> answers) -> distribute(batch, answers);
+            case Output.Answered(List<Answer> answers, long hits, long misses) -> {
+                lookups.add(hits, misses);
+                distribute(batch, answers);
+            }
             case Output.Rejected(int unit, Answer answer) -> reject(batch, unit, answer);
             case Output.NeedsCommand _ -> {
-                for (Waiting each : batch)
-                    add(new Waiting(each.submission.asCommand(), each.answers));
+                for (Waiting each : batch) add(each.with(each.submission.asCommand()));
             }
         }
     }
@@ -174,9 +230,9 @@ public final class Batcher {
         int before = unit;
         for (Waiting each : batch) {
             int units = each.submission.units().size();
-            if (before == 0) complete(each, List.of(answer));
+            if (before == 0) exceeded(each, answer);
             else if (before < 0 || before >= units) add(each);
-            else add(new Waiting(each.submission.first(before), each.answers));
+            else add(each.with(each.submission.first(before)));
             before -= units;
         }
     }
@@ -189,38 +245,49 @@ public final class Batcher {
             for (Waiting each : batch) send(List.of(each));
         } else if (mayConcernOneUnit(failure) && batch.getFirst().submission.units().size() > 1) {
             Submission whole = batch.getFirst().submission;
-            send(
-                    List.of(
-                            new Waiting(
-                                    whole.first(whole.units().size() / 2),
-                                    batch.getFirst().answers)));
-        } else if (!asksForLess(batch.getFirst(), failure)) {
+            send(List.of(batch.getFirst().with(whole.first(whole.units().size() / 2))));
+        } else if (failure.is(ErrorCode.TOO_MANY_PARTS)) {
+            exceeded(batch.getFirst(), Answer.Failed.of(Errors.of(failure.outcome(), false)));
+        } else if (mayRunWithoutSpace(batch.getFirst(), failure)) {
+            Waiting only = batch.getFirst();
+            add(new Waiting(only.submission, only.answers, only.isLong, true));
+        } else {
             fail(batch, Errors.of(failure.outcome(), mayHaveWritten));
         }
     }
 
-    /// A consumer whose backlog exceeds one reply gets its beginning.
-    private boolean asksForLess(Waiting refused, RequestFailure failure) {
-        Unit unit = refused.submission.units().getFirst();
-        if (!(failure.outcome() instanceof Outcome.Refused(ErrorCode code, _))
-                || code.category() != ErrorCategory.TOO_LARGE
-                || unit.origin() == Call.Origin.TRANSACTION) return false;
-        Optional<List<Bytes>> smaller = ReadCommands.withSmallerCount(unit.commands().getFirst());
-        smaller.ifPresent(words ->
-                send(
-                        List.of(
-                                new Waiting(
-                                        Submission.of(
-                                                refused.submission.user(),
-                                                refused.submission.mode(),
-                                                true,
-                                                new Unit(
-                                                        unit.origin(),
-                                                        unit.isResp3(),
-                                                        List.of(words),
-                                                        List.of())),
-                                        refused.answers))));
-        return smaller.isPresent();
+    /// The first unit needs more than its call had. A consumer whose backlog exceeds even a long
+    /// call gets its beginning.
+    private void exceeded(Waiting refused, Answer error) {
+        if (!refused.isLong && table.hasLimits()) {
+            add(refused.asLong());
+            return;
+        }
+        Unit unit = refused.firstUnit();
+        Optional<List<Bytes>> smaller =
+                unit.origin() == Call.Origin.TRANSACTION
+                        ? Optional.empty()
+                        : ReadCommands.withSmallerCount(unit.commands().getFirst());
+        if (smaller.isEmpty()) {
+            complete(refused, List.of(error));
+            return;
+        }
+        Unit less = new Unit(unit.origin(), unit.isResp3(), List.of(smaller.get()), List.of());
+        add(
+                refused.with(
+                        Submission.of(
+                                refused.submission.user(), refused.submission.mode(), true, less)));
+    }
+
+    private boolean mayRunWithoutSpace(Waiting refused, RequestFailure failure) {
+        return failure.outcome() instanceof Outcome.Refused(ErrorCode code, _)
+                && code.category() == ErrorCategory.NO_SPACE
+                && table.hasLimits()
+                && !refused.isFull
+                && !refused.submission.freesSpace()
+                && refused.firstUnit().commands().stream()
+                        .map(commands::findAny)
+                        .allMatch(each -> each.freesSpace() || each.is(Command.Flag.MAY_FREE));
     }
 
     private static boolean mayConcernOneUnit(RequestFailure failure) {

@@ -1,5 +1,7 @@
 package io.capstan.redis.cluster;
 
+import io.capstan.redis.command.CommandTable;
+import io.capstan.redis.command.Lookups;
 import io.capstan.serving.GatewayNode;
 
 /// All that a node has for one numbered database.
@@ -7,12 +9,13 @@ public record DatabaseLink(
         DatabaseTable table, Batcher batcher, EventFollower events, Waiters waiters) {
     public static final int DATABASES = 16;
 
-    public static DatabaseLink open(GatewayNode node, int number) {
+    public static DatabaseLink open(
+            GatewayNode node, int number, CommandTable commands, Lookups lookups) {
         DatabaseTable table = new DatabaseTable(node, number);
         DatabaseLink link =
                 new DatabaseLink(
                         table,
-                        new Batcher(node, table),
+                        new Batcher(node, table, commands, lookups),
                         new EventFollower(node, table),
                         new Waiters());
         link.events.add(link.waiters);

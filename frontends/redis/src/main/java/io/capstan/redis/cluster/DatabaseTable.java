@@ -3,22 +3,25 @@ package io.capstan.redis.cluster;
 import io.capstan.client.Promise;
 import io.capstan.client.RequestFailure;
 import io.capstan.client.Requests;
+import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.policy.MemoryOptions;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Operation;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Result;
+import io.capstan.kernel.program.RangePrograms;
 import io.capstan.redis.program.Batch;
-import io.capstan.redis.program.Unit;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.store.Database;
+import io.capstan.redis.store.Limits;
+import io.capstan.redis.store.RowKeys;
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.session.User;
 import io.capstan.serving.store.OwnTable;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +29,15 @@ import org.jspecify.annotations.Nullable;
 /// This node's way to the table of one numbered database. The first command creates the table, so
 /// that a cluster which is about to be restored has none.
 public final class DatabaseTable {
+    /// The settings are read anew after so long, and not for each call.
+    private static final long LIMITS_AGE_NANOS = 1_000_000_000;
+
     private final GatewayNode node;
     private final int number;
     private final String name;
     private @Nullable Promise<TableEntry> creation;
+    private @Nullable Limits usualLimits;
+    private long limitsReadNanos;
 
     DatabaseTable(GatewayNode node, int number) {
         this.node = node;
@@ -82,18 +90,53 @@ public final class DatabaseTable {
         return Objects.requireNonNull(creation);
     }
 
-    Promise<Outcome.Done> run(
-            TableEntry table, User user, Database.Mode mode, boolean freesSpace, List<Unit> units) {
-        long roomBytes = memoryOf(table).map(MemoryOptions::pendingBytes).orElse(0L);
-        ProgramCall call = new Batch(mode, freesSpace, number, roomBytes, units).call();
-        return node.cluster(user)
+    /// Whether calls carry their [Limits].
+    public boolean hasLimits() {
+        return node.view().allows(Feature.REDIS_LIMITS);
+    }
+
+    /// About what one replica's rows take; 0 if the cluster cannot tell.
+    public Promise<Long> usedBytes() {
+        Optional<TableEntry> table = entry();
+        if (table.isEmpty() || !hasLimits()) return Promise.of(0L);
+        return node.cluster()
                 .submit(
-                        table.id(),
-                        mode == Database.Mode.STALE_QUERY
-                                ? Consistency.EVENTUAL
-                                : Consistency.LINEARIZABLE,
-                        mode == Database.Mode.COMMAND
-                                ? new Command.Program(Requests.UNNUMBERED, call)
-                                : new Query.Program(call));
+                        table.get().id(),
+                        Consistency.EVENTUAL,
+                        new Query.Program(
+                                new ProgramCall(RangePrograms.SIZE, RowKeys.ALL, Bytes.EMPTY)))
+                .map(done ->
+                        done.result() instanceof Result.ProgramOutput(Bytes size) && !size.isEmpty()
+                                ? size.longAt(0)
+                                : 0L)
+                .recover(RequestFailure.class, _ -> Promise.of(0L));
+    }
+
+    Limits limits(boolean isLong, boolean isFull) {
+        long now = node.loop().monotonicNanos();
+        if (isLong || isFull)
+            return Limits.of(node.view().settings(), node.memory().limitBytes(), isLong, isFull);
+        if (usualLimits == null || now - limitsReadNanos > LIMITS_AGE_NANOS) {
+            usualLimits =
+                    Limits.of(node.view().settings(), node.memory().limitBytes(), false, false);
+            limitsReadNanos = now;
+        }
+        return usualLimits;
+    }
+
+    static long roomBytes(TableEntry table) {
+        return memoryOf(table).map(MemoryOptions::pendingBytes).orElse(0L);
+    }
+
+    static Consistency levelOf(Batch batch) {
+        return batch.mode() == Database.Mode.STALE_QUERY
+                ? Consistency.EVENTUAL
+                : Consistency.LINEARIZABLE;
+    }
+
+    static Operation operationOf(Batch batch) {
+        return batch.mode() == Database.Mode.COMMAND
+                ? new Command.Program(Requests.UNNUMBERED, batch.call())
+                : new Query.Program(batch.call());
     }
 }

@@ -48,6 +48,8 @@ public final class Call extends Words {
     /// Runs the command. An error is a reply.
     public Reply run() {
         database.spend(8 + size());
+        if (database.limits() != null && origin != Origin.RETRY)
+            Lookups.count(command, from(0), database);
         try {
             return command.handler().run(this);
         } catch (RedisError error) {

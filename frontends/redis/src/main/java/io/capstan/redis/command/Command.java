@@ -17,6 +17,10 @@ public record Command(String name, int arity, Keys keys, Set<Flag> flags, Handle
         WRITES,
         /// It adds little or nothing, so a full disk accepts it.
         FREES,
+        /// Only running it shows whether it needs space.
+        MAY_FREE,
+        /// It came with cluster version 15. Calls without limits do not know it.
+        NEEDS_LIMITS,
         /// It may [wait][Call#await].
         BLOCKS,
         /// It takes away what it has waited for, so one waiting client is woken at a time.

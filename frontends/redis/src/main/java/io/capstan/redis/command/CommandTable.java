@@ -30,6 +30,13 @@ public final class CommandTable {
             }
     }
 
+    public CommandTable without(Command.Flag flag) {
+        Map<String, List<Command>> rest = new LinkedHashMap<>();
+        groups.forEach((name, group) ->
+                rest.put(name, group.stream().filter(each -> !each.is(flag)).toList()));
+        return new CommandTable(rest);
+    }
+
     public Map<String, List<Command>> groups() {
         return Collections.unmodifiableMap(groups);
     }

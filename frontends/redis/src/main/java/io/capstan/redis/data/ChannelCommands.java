@@ -11,6 +11,7 @@ import io.capstan.redis.command.Keys;
 import io.capstan.redis.command.ScanOptions;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.RespWriter;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Subscriptions;
 import io.capstan.redis.store.Topic;
@@ -58,6 +59,9 @@ public final class ChannelCommands {
         Database database = call.database();
         Bytes channel = call.get(1);
         requireFits(channel);
+        if (database.limits() != null
+                && channel.length() + call.get(2).length() > RespWriter.MAX_MESSAGE_BYTES)
+            throw RedisError.of("a message has at most " + RespWriter.MAX_MESSAGE_BYTES + " bytes");
         database.requireReplyFits(channel.length() + call.get(2).length());
         long receivers = database.subscriptions().subscribers(new Topic(kind, channel));
         if (kind == CHANNEL)

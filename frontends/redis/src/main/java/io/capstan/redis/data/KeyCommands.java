@@ -98,6 +98,7 @@ public final class KeyCommands {
                     if (!ScanOptions.matches(database, call.get(1), value.key())) return;
                     bytes[0] += value.key().length() + 6;
                     database.requireReplyFits(bytes[0]);
+                    database.holdObjects(1);
                     keys.add(Reply.of(value.key().compact()));
                 });
         return new Reply.Array(keys);

@@ -1,5 +1,7 @@
 package io.capstan.redis.data;
 
+import io.capstan.core.policy.MemoryOptions;
+import io.capstan.redis.command.Call;
 import io.capstan.redis.command.Command;
 import io.capstan.redis.command.Keys;
 import io.capstan.redis.resp.Numbers;
@@ -21,6 +23,8 @@ public final class ObjectCommands {
     private static final int MAX_PACKED_MEMBER_BYTES = 64;
     private static final int MAX_PACKED_SORTED_SET = 128;
 
+    private static final int DEFAULT_SAMPLES = 16;
+
     private static final Keys SECOND = Keys.range(2, 2, 1);
 
     private static final String HELP =
@@ -39,6 +43,8 @@ public final class ObjectCommands {
     public static List<Command> all() {
         return List.of(
                 describing("object|encoding", value -> Reply.of(encoding(value))),
+                Command.reads("memory|usage", -3, SECOND, ObjectCommands::usage)
+                        .with(Command.Flag.NEEDS_LIMITS),
                 describing("object|refcount", _ -> Reply.of(1)),
                 describing("object|freq", ObjectCommands::refuseUsage),
                 describing("object|idletime", ObjectCommands::refuseUsage),
@@ -58,6 +64,25 @@ public final class ObjectCommands {
                     Value value = call.database().find(call.get(2));
                     return value == null ? Reply.NULL : description.apply(value);
                 });
+    }
+
+    /// `MEMORY USAGE` estimates a value's rows from evenly spread items.
+    private static Reply usage(Call call) {
+        if (call.size() > 3
+                && (call.size() != 5 || !call.word(3).equals("samples") || call.integer(4) < 0))
+            throw RedisError.syntax();
+        Value value = call.database().find(call.get(2));
+        if (value == null) return Reply.NULL;
+        long size = value.tree().size();
+        long wanted = call.size() > 3 ? call.integer(4) : DEFAULT_SAMPLES;
+        long samples = wanted == 0 ? size : Math.min(wanted, size);
+        long bytes = 0;
+        for (long i = 0; i < samples; i++) bytes += value.tree().at(i * size / samples).bytes();
+        return Reply.of(
+                MemoryOptions.ROW_OVERHEAD
+                        + bytes * size / Math.max(1, samples)
+                        + value.key().length()
+                        + value.header().length());
     }
 
     private static Reply refuseUsage(Value value) {

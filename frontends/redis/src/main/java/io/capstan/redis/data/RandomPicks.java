@@ -46,6 +46,7 @@ public record RandomPicks<T>(
         long wanted = Math.abs(count);
         database.requireReplyFits(Math.min(wanted, Integer.MAX_VALUE) * MIN_REPLY_BYTES);
         database.spend(wanted * PICK_UNITS);
+        database.holdObjects(wanted);
         List<T> picks = new ArrayList<>();
         // The shuffle of Fisher and Yates, which here stores only the ranks that it has moved.
         Map<Long, Long> moved = new TreeMap<>();

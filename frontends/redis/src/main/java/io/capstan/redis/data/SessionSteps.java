@@ -9,6 +9,7 @@ import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
+import io.capstan.redis.store.Upload;
 import java.util.List;
 
 /// What a session needs from the shard for its own commands, and those of them that a script may
@@ -23,6 +24,10 @@ public final class SessionSteps {
     /// Answers how many keys there are, how many expire, have expired, and were evicted.
     public static final String SIZES = "capstan.sizes";
 
+    /// With a key, an offset and bytes it stores a part of an [Upload]; with the key alone it
+    /// removes all.
+    public static final String UPLOAD = "capstan.upload";
+
     private SessionSteps() {}
 
     public static List<Command> all() {
@@ -33,6 +38,7 @@ public final class SessionSteps {
                 Command.reads("select", 2, Keys.NONE, SessionSteps::select),
                 internal(WATCH, SessionSteps::watch),
                 internal(NOTIFICATIONS, SessionSteps::notifications),
+                internal(UPLOAD, SessionSteps::upload).with(Command.Flag.NEEDS_LIMITS),
                 internal(SIZES, SessionSteps::sizes));
     }
 
@@ -79,5 +85,12 @@ public final class SessionSteps {
                 Reply.of(call.database().expiringKeys()),
                 Reply.of(call.database().expiredKeys()),
                 Reply.of(call.database().evictedKeys()));
+    }
+
+    private static Reply upload(Call call) {
+        Upload upload = new Upload(call.database(), call.get(1));
+        if (call.size() == 2) upload.remove();
+        else upload.put(call.integer(2), call.get(3));
+        return Reply.OK;
     }
 }

@@ -8,13 +8,14 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.program.ProgramRows;
 import io.capstan.kernel.program.RedisFlush;
 import io.capstan.kernel.program.ShardProgram;
-import io.capstan.redis.command.BudgetExceeded;
 import io.capstan.redis.command.Call;
 import io.capstan.redis.command.Command;
 import io.capstan.redis.command.CommandTable;
+import io.capstan.redis.command.Lookups;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.RespWriter;
+import io.capstan.redis.store.BudgetExceeded;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.RowKeys;
 import io.capstan.redis.store.Upkeep;
@@ -35,6 +36,7 @@ public final class DatabaseProgram implements ShardProgram {
     private static final int UPKEEP = 2;
     private static final int EVICT = 3;
     static final int EVENTS = 4;
+    static final int RUN_WITH_LIMITS = 6;
 
     /// Once a batch has used or returned so much, its other units must be sent again. So a unit has
     /// most of a program's budget, whichever units come before it.
@@ -43,7 +45,9 @@ public final class DatabaseProgram implements ShardProgram {
     private static final int BATCH_BYTES = 4 << 20;
     private static final int BATCH_REPLY_BYTES = 256 << 10;
 
-    private final CommandTable commands = AllCommands.table();
+    private final CommandTable allCommands = AllCommands.table();
+    private final CommandTable commandsWithoutLimits =
+            allCommands.without(Command.Flag.NEEDS_LIMITS);
 
     public static ProgramCall call(Bytes arguments) {
         return new ProgramCall(KIND, RowKeys.ALL, arguments);
@@ -60,7 +64,8 @@ public final class DatabaseProgram implements ShardProgram {
     public Bytes run(Bytes arguments, ProgramRows rows) {
         WireReader in = new WireReader(arguments);
         int step = in.u8();
-        if (step == RUN) return run(Batch.read(in), rows).encode();
+        if (step == RUN || step == RUN_WITH_LIMITS)
+            return run(Batch.read(in, step == RUN_WITH_LIMITS), rows).encode();
         if (step == EVENTS)
             return Events.read(new Database(rows, Database.Mode.QUERY).events(), in.varint());
         Upkeep upkeep = new Upkeep(new Database(rows, Database.Mode.COMMAND));
@@ -81,7 +86,18 @@ public final class DatabaseProgram implements ShardProgram {
 
     @Override
     public boolean freesSpace(Bytes arguments) {
-        return arguments.at(0) != RUN || arguments.at(1) != 0;
+        return (arguments.at(0) != RUN && arguments.at(0) != RUN_WITH_LIMITS)
+                || arguments.at(1) != 0;
+    }
+
+    @Override
+    public boolean isLong(Bytes arguments) {
+        return Batch.isLong(arguments);
+    }
+
+    @Override
+    public int requests(Bytes arguments) {
+        return Batch.requests(arguments);
     }
 
     private static void finish(Upkeep upkeep) {
@@ -94,30 +110,37 @@ public final class DatabaseProgram implements ShardProgram {
             database = new Database(rows, batch.mode());
         } catch (RedisError loading) {
             return new Output.Answered(
-                    Collections.nCopies(batch.units().size(), Answer.Failed.of(loading.reply())));
+                    Collections.nCopies(batch.units().size(), Answer.Failed.of(loading.reply())),
+                    0,
+                    0);
         }
-        database.describe(batch.database(), batch.roomBytes());
+        database.describe(batch.database(), batch.roomBytes(), batch.limits());
+        Upkeep upkeep = new Upkeep(database);
         List<Answer> answers = new ArrayList<>(batch.units().size());
         long replyBytes = 0;
         try {
             for (Unit unit : batch.units()) {
-                Answer answer = run(unit, database);
+                Answer answer =
+                        batch.limits() == null
+                                ? run(unit, database, commandsWithoutLimits)
+                                : resolveAndRun(unit, database);
                 answers.add(answer);
                 if (answer instanceof Answer.Replies(List<Bytes> replies))
                     for (Bytes reply : replies) replyBytes += reply.length();
                 if (replyBytes > BATCH_REPLY_BYTES || rows.hasUsed(BATCH_STEPS, BATCH_BYTES)) break;
             }
+            if (database.mayWrite() && !upkeep.writeCommands()) return withoutRoom(batch, rows);
         } catch (Database.NeedsCommand _) {
             return new Output.NeedsCommand();
         } catch (BudgetExceeded exceeded) {
             rows.discardWrites();
-            return new Output.Rejected(answers.size(), Answer.Failed.of(exceeded.reply()));
+            return new Output.Rejected(
+                    Math.min(answers.size(), batch.units().size() - 1),
+                    Answer.Failed.of(exceeded.reply()));
         }
-        if (!database.mayWrite()) return new Output.Answered(answers);
-        Upkeep upkeep = new Upkeep(database);
-        if (!upkeep.writeCommands()) return withoutRoom(batch, rows);
-        finish(upkeep);
-        return new Output.Answered(answers);
+        if (database.mayWrite()) finish(upkeep);
+        Lookups lookups = database.attachment(Lookups.class, Lookups::new);
+        return new Output.Answered(answers, lookups.hits(), lookups.misses());
     }
 
     /// Several units fail as over the program's budget, so that the gateway sends each alone.
@@ -131,7 +154,17 @@ public final class DatabaseProgram implements ShardProgram {
         return new Output.Rejected(0, Answer.Failed.of(new Reply.Failure(error)));
     }
 
-    private Answer run(Unit unit, Database database) {
+    private Answer resolveAndRun(Unit unit, Database database) {
+        Unit resolved;
+        try {
+            resolved = unit.resolve(database);
+        } catch (RedisError lost) {
+            return Answer.Failed.of(lost.reply());
+        }
+        return run(resolved, database, allCommands);
+    }
+
+    private static Answer run(Unit unit, Database database, CommandTable commands) {
         for (Unit.Watch watch : unit.watches())
             if (!database.isUnchanged(watch.key(), watch.version())) return new Answer.Aborted();
         List<Bytes> replies = new ArrayList<>(unit.commands().size());

@@ -9,7 +9,7 @@ import java.util.List;
 /// What the program returns for a [Batch].
 public sealed interface Output {
     /// The answers to the first units, at least one. The others did not run.
-    record Answered(List<Answer> answers) implements Output {}
+    record Answered(List<Answer> answers, long hits, long misses) implements Output {}
 
     /// Nothing has changed, because the unit at this position has exceeded a budget.
     record Rejected(int unit, Answer answer) implements Output {}
@@ -20,8 +20,9 @@ public sealed interface Output {
     default Bytes encode() {
         WireWriter out = new WireWriter();
         switch (this) {
-            case Answered(List<Answer> answers) -> {
-                out.u8(0);
+            case Answered(List<Answer> answers, long hits, long misses) -> {
+                if (hits + misses == 0) out.u8(0);
+                else out.u8(3).varint(hits).varint(misses);
                 for (Answer answer : answers) answer.write(out);
             }
             case Rejected(int unit, Answer answer) -> answer.write(out.u8(1).varint(unit));
@@ -33,13 +34,16 @@ public sealed interface Output {
     static Output decode(Bytes output) {
         WireReader in = new WireReader(output);
         return switch (in.u8()) {
-            case 0 -> {
-                List<Answer> answers = new ArrayList<>();
-                while (in.remaining() > 0) answers.add(Answer.read(in));
-                yield new Answered(answers);
-            }
+            case 0 -> answered(0, 0, in);
+            case 3 -> answered(in.varint(), in.varint(), in);
             case 1 -> new Rejected(in.varintAsInt(), Answer.read(in));
             default -> new NeedsCommand();
         };
+    }
+
+    private static Answered answered(long hits, long misses, WireReader in) {
+        List<Answer> answers = new ArrayList<>();
+        while (in.remaining() > 0) answers.add(Answer.read(in));
+        return new Answered(answers, hits, misses);
     }
 }

@@ -4,6 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.redis.command.Call;
+import io.capstan.redis.resp.Texts;
+import io.capstan.redis.store.Database;
+import io.capstan.redis.store.Upload;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,6 +16,8 @@ public record Unit(
     /// The origins that a gateway sends. Their positions are stored.
     private static final List<Call.Origin> ORIGINS =
             List.of(Call.Origin.CLIENT, Call.Origin.RETRY, Call.Origin.TRANSACTION);
+
+    private static final Bytes UPLOADED = Texts.bytes("capstan.uploaded");
 
     public record Watch(Bytes key, long version) {}
 
@@ -32,6 +37,26 @@ public record Unit(
         int bytes = 4;
         for (Bytes word : words) bytes += 4 + word.length();
         return bytes;
+    }
+
+    public Bytes encode() {
+        WireWriter out = new WireWriter(bytes());
+        write(out);
+        return out.take();
+    }
+
+    /// Stands for the [encoded][#encode] unit in an [Upload].
+    public static Unit uploaded(Bytes key, int length) {
+        return of(List.of(UPLOADED, key, Bytes.ofLong(length)), false);
+    }
+
+    /// This unit, or the one that it stands for.
+    Unit resolve(Database database) {
+        if (commands.size() != 1 || !commands.getFirst().getFirst().equals(UPLOADED)) return this;
+        List<Bytes> words = commands.getFirst();
+        return read(
+                new WireReader(
+                        new Upload(database, words.get(1)).read((int) words.get(2).longAt(0))));
     }
 
     void write(WireWriter out) {

@@ -17,6 +17,7 @@ import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Event;
 import io.capstan.redis.store.Topic;
 import io.capstan.serving.GatewayNode;
+import io.capstan.serving.session.SharedMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,7 +52,7 @@ public final class Channels {
     public static final class Message {
         private final Grant needed;
         private final Reply.Push push;
-        private final Map<Boolean, Bytes> byProtocol = new TreeMap<>();
+        private final Map<Boolean, SharedMessage> byProtocol = new TreeMap<>();
 
         Message(String table, Bytes channel, Reply.Push push) {
             needed = new Grant(Privilege.READ, table, channel);
@@ -62,8 +63,9 @@ public final class Channels {
             return needed;
         }
 
-        public Bytes encoded(boolean isResp3) {
-            return byProtocol.computeIfAbsent(isResp3, _ -> RespWriter.encode(push, isResp3));
+        public SharedMessage encoded(boolean isResp3) {
+            return byProtocol.computeIfAbsent(
+                    isResp3, _ -> new SharedMessage(RespWriter.encode(push, isResp3)));
         }
     }
 

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Cuts a connection's input into requests: arrays of bulk strings, or lines of words. A request
 /// that came in one piece is not copied.
 public final class RequestReader {
+    /// The most memory for a command or a transaction.
+    public static final int MAX_REQUEST_BYTES = 64 << 20;
+
     /// A longer request needs credit from the memory that all connections share.
     private static final int FREE_BYTES = 16 << 10;
 
@@ -21,9 +24,9 @@ public final class RequestReader {
 
     private static final int MAX_LINE_BYTES = 64 << 10;
 
-    /// A request above [RespWriter#MAX_MESSAGE_BYTES] is skipped and refused. Beyond these limits
-    /// of Redis, the input is not RESP.
-    private static final int MAX_BULK_BYTES = 512 << 20;
+    /// A request above [#MAX_REQUEST_BYTES] is skipped and refused. Beyond these limits of Redis,
+    /// the input is not RESP.
+    public static final int MAX_BULK_BYTES = 512 << 20;
 
     private static final int MAX_WORDS_BEFORE_LOGIN = 10;
 
@@ -172,8 +175,8 @@ public final class RequestReader {
     private void reserve() {
         long needed = bytes + (long) WORD_OVERHEAD * words.size() - FREE_BYTES - credit;
         int more = (int) Math.max(needed, FREE_BYTES);
-        if (bytes > RespWriter.MAX_MESSAGE_BYTES)
-            skip(RedisError.of("a command has at most " + RespWriter.MAX_MESSAGE_BYTES + " bytes"));
+        if (bytes + (long) WORD_OVERHEAD * words.size() > MAX_REQUEST_BYTES)
+            skip(RedisError.of("a command has at most " + MAX_REQUEST_BYTES + " bytes"));
         else if (needed > 0 && !connection.reserve(more)) skip(RedisError.noMemory());
         else if (needed > 0) credit += more;
     }

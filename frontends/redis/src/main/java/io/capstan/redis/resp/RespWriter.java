@@ -7,7 +7,7 @@ import java.util.function.LongConsumer;
 
 /// Encodes replies for one version of the protocol.
 public final class RespWriter {
-    /// A request or reply must fit into one call of a shard program, beside its framing.
+    /// A longer request or reply does not fit into one call of a shard program, and goes in parts.
     public static final int MAX_MESSAGE_BYTES = (4 << 20) - (64 << 10);
 
     private final WireWriter out = new WireWriter(64);

@@ -26,7 +26,7 @@ record Script(String sha, Access access, Prototype chunk) {
     /// A longer script is refused. This bounds the time and memory of compiling.
     static final int MAX_SOURCE_BYTES = 512 << 10;
 
-    /// The flags other than `no-writes` concern states that this server is never in.
+    /// Only `no-writes` has an effect.
     private static final List<String> FLAGS =
             List.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 

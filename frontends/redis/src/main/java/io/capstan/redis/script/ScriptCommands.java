@@ -26,13 +26,19 @@ public final class ScriptCommands {
     public static List<Command> all() {
         ScriptCommands scripts = new ScriptCommands();
         return Stream.of(
-                        Command.writes("eval", -3, Keys.ANY, call -> scripts.eval(call, false)),
+                        Command.writes("eval", -3, Keys.ANY, call -> scripts.eval(call, false))
+                                .with(Command.Flag.MAY_FREE),
                         Command.writes(
-                                "evalsha", -3, Keys.ANY, call -> scripts.evalSha(call, false)),
+                                        "evalsha",
+                                        -3,
+                                        Keys.ANY,
+                                        call -> scripts.evalSha(call, false))
+                                .with(Command.Flag.MAY_FREE),
                         Command.reads("eval_ro", -3, Keys.ANY, call -> scripts.eval(call, true)),
                         Command.reads(
                                 "evalsha_ro", -3, Keys.ANY, call -> scripts.evalSha(call, true)),
-                        Command.writes("script|load", 3, Keys.ANY, scripts::load),
+                        Command.writes("script|load", 3, Keys.ANY, scripts::load)
+                                .with(Command.Flag.MAY_FREE),
                         Command.reads("script|exists", -3, Keys.NONE, ScriptCommands::exists),
                         Command.frees("script|flush", -2, Keys.ANY, ScriptCommands::flush),
                         Command.reads("script|kill", 2, Keys.NONE, ScriptCommands::kill))

@@ -8,27 +8,32 @@ import io.capstan.lua.value.Values;
 import io.capstan.lua.vm.Arguments;
 import io.capstan.lua.vm.Completion;
 import io.capstan.lua.vm.Machine;
-import io.capstan.redis.command.BudgetExceeded;
 import io.capstan.redis.command.Call;
 import io.capstan.redis.command.Command;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
+import io.capstan.redis.store.BudgetExceeded;
+import io.capstan.redis.store.Limits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// One run of a script: its budget, and the commands that it calls.
 ///
 /// A script that fails keeps its earlier writes, as in Redis. One that exceeds its budget changes
 /// nothing.
 final class ScriptRun {
-    /// A script holds the event loop of every replica; this is some 0.15 s. Beyond it, it fails.
+    /// The two limits of a script in a call without [Limits].
     static final int MAX_STEPS = 10_000_000;
 
     /// All strings, tables and functions that a run makes, also those that it has dropped again.
     static final int MAX_ALLOCATED_BYTES = 64 << 20;
+
+    /// Otherwise it has so many steps for each of its call.
+    private static final long STEPS_PER_CALL_STEP = 64;
 
     /// The database's budget pays for Lua's, so that many scripts in one batch end that batch.
     private static final int STEPS_PER_UNIT = 8;
@@ -49,7 +54,13 @@ final class ScriptRun {
 
     private final Call call;
     private final boolean mayWrite;
-    private final Budget budget = new Budget(MAX_STEPS, MAX_ALLOCATED_BYTES);
+    private final @Nullable Limits limits;
+    private final long maxSteps;
+    private final long maxBytes;
+    private final Budget budget;
+
+    /// As in Redis, a full database judges only a script's first write, and so stops none halfway.
+    private boolean mustFreeSpace;
 
     /// The protocol in which the script sees replies. That of its client does not matter.
     boolean isResp3;
@@ -57,6 +68,14 @@ final class ScriptRun {
     ScriptRun(Call call, boolean mayWrite) {
         this.call = call;
         this.mayWrite = mayWrite;
+        limits = call.database().limits();
+        maxSteps =
+                limits == null
+                        ? MAX_STEPS
+                        : STEPS_PER_CALL_STEP * call.database().scaled(limits.steps());
+        maxBytes = limits == null ? MAX_ALLOCATED_BYTES : limits.memoryBytes();
+        budget = new Budget(maxSteps, maxBytes, limits != null);
+        mustFreeSpace = limits != null && limits.isFull();
     }
 
     Reply run(Lua lua, Script script, int keys) {
@@ -112,6 +131,10 @@ final class ScriptRun {
             if (command.is(Command.Flag.NOT_IN_SCRIPTS)) throw notAllowed();
             if (command.is(Command.Flag.WRITES) && !mayWrite)
                 throw RedisError.of("Write commands are not allowed from read-only scripts.");
+            if (mustFreeSpace && !command.freesSpace())
+                throw new RedisError(
+                        "OOM command not allowed when the database is full; delete keys, or give its table more space");
+            if (command.is(Command.Flag.WRITES)) mustFreeSpace = false;
             return new Call(
                             call.database(),
                             call.commands(),
@@ -173,13 +196,17 @@ final class ScriptRun {
     }
 
     private void pay() {
-        long steps = MAX_STEPS - budget.remainingSteps();
-        long bytes = MAX_ALLOCATED_BYTES - budget.remainingBytes();
+        long steps = maxSteps - budget.remainingSteps();
+        long bytes = maxBytes - budget.remainingBytes();
         call.database().spend(steps / STEPS_PER_UNIT + bytes / BYTES_PER_UNIT);
     }
 
-    private static BudgetExceeded overBudget(
-            io.capstan.lua.value.BudgetExceeded.Resource resource) {
+    private BudgetExceeded overBudget(io.capstan.lua.value.BudgetExceeded.Resource resource) {
+        if (limits != null)
+            return switch (resource) {
+                case STEPS -> limits.stepsExceeded();
+                case BYTES -> limits.memoryExceeded();
+            };
         String cause =
                 switch (resource) {
                     case STEPS -> "needs more than " + MAX_STEPS + " steps";

@@ -106,7 +106,7 @@ final class ClientCommands {
                 case "laddr" ->
                         chosen =
                                 chosen.filter(other -> other.remote.localAddress().equals(operand));
-                case "addr" -> throw noPorts();
+                case "addr" -> chosen = chosen.filter(other -> addressOf(other).equals(operand));
                 case "skipme" -> {
                     if (!words.word(i + 1).matches("yes|no")) throw RedisError.syntax();
                     skips = words.word(i + 1).equals("yes");
@@ -118,9 +118,9 @@ final class ClientCommands {
         return (skips ? chosen.filter(other -> other.id != client.id) : chosen).toList();
     }
 
-    private static RedisError noPorts() {
-        return RedisError.of(
-                "an address names no single client, because its port is not kept; use ID");
+    private static String addressOf(Client client) {
+        String host = client.remote.address();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + client.remote.port();
     }
 
     private static Predicate<Client> ofType(String type) {
@@ -140,7 +140,14 @@ final class ClientCommands {
     }
 
     private static Reply kill(Client client, Words words) {
-        if (words.size() == 3) throw noPorts();
+        if (words.size() == 3) {
+            visibleTo(client)
+                    .filter(other -> addressOf(other).equals(words.get(2).utf8()))
+                    .findFirst()
+                    .orElseThrow(() -> RedisError.of("No such client"))
+                    .end();
+            return Reply.OK;
+        }
         List<Client> chosen = chosen(client, words, true);
         chosen.forEach(Client::end);
         return Reply.of(chosen.size());
@@ -173,9 +180,9 @@ final class ClientCommands {
                         + (client.readsNearby ? "r" : "");
         return String.format(
                 Locale.ROOT,
-                "id=%d addr=%s:0 laddr=%s name=%s age=%d idle=%d flags=%s db=%d sub=%d psub=%d ssub=%d multi=%d cmd=%s user=%s resp=%d lib-name=%s lib-ver=%s\n",
+                "id=%d addr=%s laddr=%s name=%s age=%d idle=%d flags=%s db=%d sub=%d psub=%d ssub=%d multi=%d cmd=%s user=%s resp=%d lib-name=%s lib-ver=%s\n",
                 client.id,
-                client.remote.address(),
+                addressOf(client),
                 client.remote.localAddress(),
                 client.name,
                 Duration.ofNanos(now - client.connectedNanos).toSeconds(),

@@ -2,6 +2,7 @@ package io.capstan.redis.session;
 
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
+import io.capstan.redis.cluster.DatabaseTable;
 import io.capstan.redis.command.Words;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
@@ -39,12 +40,14 @@ final class Info {
         Predicate<String> isWanted =
                 section -> wantsAll || named.contains(section.toLowerCase(Locale.ROOT));
         Promise<List<KeyCounts>> keyspace =
-                isWanted.test("Keyspace") || isWanted.test("Stats")
+                isWanted.test("Keyspace") || isWanted.test("Stats") || isWanted.test("Memory")
                         ? KeyCounts.read(client)
                         : Promise.of(List.of());
         return keyspace.map(counts -> {
             Map<String, List<String>> sections = sections(client, counts);
             sections.keySet().removeIf(isWanted.negate());
+            if (Collections.disjoint(named, List.of("all", "everything", "commandstats")))
+                sections.remove("Commandstats");
             return text(
                     sections.entrySet().stream()
                             .map(Info::print)
@@ -81,9 +84,15 @@ final class Info {
                         "connected_clients:" + shared.clients.size(),
                         "blocked_clients:" + clients(shared, each -> each.blocked != null),
                         "pubsub_clients:" + clients(shared, each -> each.subscriber.isActive())));
+        long usedBytes = usedBytes(client, counts);
         sections.put(
                 "Memory",
                 List.of(
+                        "used_memory:" + usedBytes,
+                        String.format(
+                                Locale.ROOT,
+                                "used_memory_human:%.2fM",
+                                usedBytes / (double) (1 << 20)),
                         "maxmemory:" + Settings.maxMemory(client),
                         "maxmemory_policy:" + Settings.evictionPolicy(client)));
         sections.put("Persistence", List.of("loading:0"));
@@ -91,13 +100,27 @@ final class Info {
                 "Stats",
                 List.of(
                         "total_connections_received:" + shared.connections,
-                        "total_commands_processed:" + shared.commandsProcessed,
+                        "total_commands_processed:" + shared.statistics.commands(),
+                        "total_error_replies:" + shared.statistics.errors(),
+                        "keyspace_hits:" + shared.statistics.lookups.hits(),
+                        "keyspace_misses:" + shared.statistics.lookups.misses(),
                         "expired_keys:" + sinceReset(shared, counts, KeyCounts::expired),
                         "evicted_keys:" + sinceReset(shared, counts, KeyCounts::evicted)));
         sections.put("Replication", List.of("role:master", "connected_slaves:0"));
+        sections.put("Commandstats", shared.statistics.commandLines());
+        sections.put("Errorstats", shared.statistics.errorLines());
         sections.put("Cluster", List.of("cluster_enabled:0"));
         sections.put("Keyspace", counts.stream().map(KeyCounts::line).toList());
         return sections;
+    }
+
+    /// In a memory database, only that counts, as it does for `maxmemory`.
+    private static long usedBytes(Client client, List<KeyCounts> counts) {
+        DatabaseTable selected = client.database.table();
+        return counts.stream()
+                .filter(each -> selected.memory().isEmpty() || each.database() == selected.number())
+                .mapToLong(KeyCounts::usedBytes)
+                .sum();
     }
 
     private static long clients(RedisNode shared, Predicate<Client> isCounted) {

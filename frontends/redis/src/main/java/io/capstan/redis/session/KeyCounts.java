@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// What one database tells `INFO`. The last two count from the creation of its table.
-record KeyCounts(int database, long keys, long expiring, long expired, long evicted) {
+record KeyCounts(
+        int database, long usedBytes, long keys, long expiring, long expired, long evicted) {
     /// Clients send `INFO` when they connect, so it leaves out a database that takes longer.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -36,15 +37,19 @@ record KeyCounts(int database, long keys, long expiring, long expired, long evic
                                 client.user(),
                                 client.readMode(),
                                 List.of(Texts.bytes(SessionSteps.SIZES)));
+        Promise<Long> used = database.table().usedBytes();
         return client.shared.within(
-                PATIENCE, sizes.map(reply -> Optional.of(of(database, reply))), Optional.empty());
+                PATIENCE,
+                sizes.then(reply -> used.map(bytes -> Optional.of(of(database, bytes, reply)))),
+                Optional.empty());
     }
 
-    private static KeyCounts of(DatabaseLink database, Reply reply) {
+    private static KeyCounts of(DatabaseLink database, long usedBytes, Reply reply) {
         long[] sizes =
                 ((Reply.Array) reply)
                         .items().stream().mapToLong(item -> ((Reply.Int) item).value()).toArray();
-        return new KeyCounts(database.table().number(), sizes[0], sizes[1], sizes[2], sizes[3]);
+        return new KeyCounts(
+                database.table().number(), usedBytes, sizes[0], sizes[1], sizes[2], sizes[3]);
     }
 
     /// Empty for a database without keys.

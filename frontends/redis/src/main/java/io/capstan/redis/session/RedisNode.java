@@ -14,8 +14,10 @@ import io.capstan.serving.session.GatewaySession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -28,6 +30,8 @@ public final class RedisNode {
     final Channels channels;
     final SortedMap<Long, Client> clients = new TreeMap<>();
     final Settings settings = new Settings();
+    final Statistics statistics = new Statistics();
+    final Set<UnsentPop> unsentPops = new LinkedHashSet<>();
     final Map<Integer, KeyCounts> countsAtReset = new TreeMap<>();
     final long startedMillis;
     final long runId;
@@ -36,14 +40,15 @@ public final class RedisNode {
     private final CommandTable commands;
 
     long connections;
-    long commandsProcessed;
+    boolean isStopping;
 
     public RedisNode(GatewayNode node) {
         this.node = node;
-        for (int number = 0; number < DatabaseLink.DATABASES; number++)
-            databases.add(DatabaseLink.open(node, number));
-        channels = new Channels(node, databases);
         commands = allCommands();
+        for (int number = 0; number < DatabaseLink.DATABASES; number++)
+            databases.add(DatabaseLink.open(node, number, commands, statistics.lookups));
+        channels = new Channels(node, databases);
+
         for (List<LocalCommand> group : localCommands().values())
             for (LocalCommand command : group) local.put(command.signature().name(), command);
         startedMillis = node.loop().wallMillis();
@@ -88,6 +93,8 @@ public final class RedisNode {
 
     /// Clients that wait for keys or messages are disconnected, and go to another node.
     public void stop() {
+        isStopping = true;
+        unsentPops.forEach(UnsentPop::warnOfStop);
         for (Client client : clients.values())
             if (client.blocked != null || client.subscriber.isActive()) client.end();
     }

@@ -2,6 +2,7 @@ package io.capstan.redis.session;
 
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.core.time.HybridTime;
 import io.capstan.redis.cluster.Errors;
 import io.capstan.redis.cluster.Submission;
@@ -180,8 +181,19 @@ final class RedisSession implements GatewaySession {
         if (client.user == null && !BEFORE_LOGIN.contains(command.name()))
             throw new RedisError("NOAUTH Authentication required.");
         client.subscriber.requireAllowed(command);
+        if (!isAvailable(command))
+            throw RedisError.of(
+                    "'"
+                            + command.name()
+                            + "' needs cluster version "
+                            + Feature.REDIS_LIMITS.since()
+                            + "; run: capstan upgrade finish");
         client.authorize(command, request.words);
         return command;
+    }
+
+    private boolean isAvailable(Command command) {
+        return !command.is(Command.Flag.NEEDS_LIMITS) || client.database.table().hasLimits();
     }
 
     private Iterator<Subscriber.Request> subscriptions() {
@@ -218,6 +230,7 @@ final class RedisSession implements GatewaySession {
     private boolean mayFollow(Pending request) {
         Command command = request.command;
         return command != null
+                && isAvailable(command)
                 && shared.local(command) == null
                 && !Subscriber.isOwn(command)
                 && !command.is(Command.Flag.BLOCKS)
@@ -245,11 +258,12 @@ final class RedisSession implements GatewaySession {
         boolean isSkipped = client.repliesToSkip > 0 && !Subscriber.isOwn(request.command);
         if (client.repliesToSkip > 0) client.repliesToSkip--;
         if (!isSkipped && !reply.isEmpty()) connection.write(reply);
-        shared.commandsProcessed++;
+        long elapsedNanos = shared.node.loop().monotonicNanos() - begunNanos;
+        shared.statistics.count(request.command, reply, elapsedNanos);
         shared.node.count(
                 request.command == null ? "invalid" : request.command.name(),
                 endingOf(reply),
-                shared.node.loop().monotonicNanos() - begunNanos);
+                elapsedNanos);
     }
 
     private static GatewayNode.Ending endingOf(Bytes reply) {

@@ -61,6 +61,7 @@ final class ServerCommands {
                 LocalCommand.of("command|getkeys", -3, ServerCommands::keysOf),
                 help("command"),
                 help("config"),
+                help("memory"),
                 help("function"),
                 // There are no functions, which is all that these two need to be right.
                 LocalCommand.of("function|flush", -2, (_, _) -> Reply.OK),
@@ -69,7 +70,7 @@ final class ServerCommands {
 
     private static Promise<Reply> resetStatistics(Client client) {
         client.require(Grant.MONITORING);
-        client.shared.commandsProcessed = 0;
+        client.shared.statistics.reset();
         return KeyCounts.read(client)
                 .map(counts -> {
                     for (KeyCounts each : counts)

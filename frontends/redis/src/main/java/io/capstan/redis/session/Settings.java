@@ -11,7 +11,7 @@ import io.capstan.redis.data.SessionSteps;
 import io.capstan.redis.resp.Glob;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
-import io.capstan.redis.resp.RespWriter;
+import io.capstan.redis.resp.RequestReader;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ final class Settings {
         all.put("databases", Reply.of(Integer.toString(DatabaseLink.DATABASES)));
         all.put("maxmemory", Reply.of(Long.toString(maxMemory(client))));
         all.put("maxmemory-policy", Reply.of(evictionPolicy(client)));
-        all.put("proto-max-bulk-len", Reply.of(Integer.toString(RespWriter.MAX_MESSAGE_BYTES)));
+        all.put("proto-max-bulk-len", Reply.of(Integer.toString(RequestReader.MAX_REQUEST_BYTES)));
         all.put("save", Reply.of(""));
         all.put("timeout", Reply.of("0"));
         return all;

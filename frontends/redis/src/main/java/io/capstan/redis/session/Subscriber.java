@@ -15,6 +15,7 @@ import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.store.Topic;
 import io.capstan.serving.cluster.Cluster;
+import io.capstan.serving.session.SharedMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -213,7 +214,8 @@ final class Subscriber implements Channels.Subscriber {
                         request.arrival,
                         message -> {
                             if (out.size() > MAX_UNSENT_BYTES) client.end();
-                            else if (mayRead(message)) out.raw(message.encoded(client.isResp3));
+                            else if (mayRead(message))
+                                out.raw(message.encoded(client.isResp3).bytes());
                         });
         return out.take();
     }
@@ -265,10 +267,10 @@ final class Subscriber implements Channels.Subscriber {
     @Override
     public void deliver(Channels.Message message) {
         if (client.isEnding || !mayRead(message)) return;
-        Bytes encoded = message.encoded(client.isResp3);
-        unsentBytes = client.connection.isWritable() ? 0 : unsentBytes + encoded.length();
+        SharedMessage encoded = message.encoded(client.isResp3);
+        unsentBytes = client.connection.isWritable() ? 0 : unsentBytes + encoded.bytes().length();
         if (unsentBytes > MAX_UNSENT_BYTES) client.end();
-        else client.connection.write(encoded);
+        else client.connection.writeShared(encoded);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.capstan.redis.program.Answer;
 import io.capstan.redis.program.Unit;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
+import io.capstan.redis.resp.RequestReader;
 import io.capstan.redis.resp.RespWriter;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
@@ -49,7 +50,6 @@ final class Transaction {
     /// A `WATCH` has failed, so the transaction must not count as unchallenged.
     private boolean hasLostWatch;
 
-    private int bytes;
     private int credit;
 
     Transaction(Client client) {
@@ -101,18 +101,18 @@ final class Transaction {
         watched.clear();
         watchedIn = null;
         isOpen = isSpoiled = hasLostWatch = false;
-        bytes = credit = 0;
+        credit = 0;
         return Reply.OK;
     }
 
     private void charge(int more, int words) {
-        if (bytes + more > RespWriter.MAX_MESSAGE_BYTES)
+        if (credit + more + words * WORD_OVERHEAD > RequestReader.MAX_REQUEST_BYTES)
             throw RedisError.of(
                     "a transaction has at most "
-                            + RespWriter.MAX_MESSAGE_BYTES
+                            + RequestReader.MAX_REQUEST_BYTES
                             + " bytes, with its watched keys");
         if (!client.connection.reserve(more + words * WORD_OVERHEAD)) throw RedisError.noMemory();
-        bytes += more;
+
         credit += more + words * WORD_OVERHEAD;
     }
 
@@ -202,6 +202,8 @@ final class Transaction {
         if (answer instanceof Answer.Aborted) return Promise.of(client.encode(Reply.NULL_ARRAY));
         if (!(answer instanceof Answer.Replies(List<Bytes> replies)))
             return Promise.of(answer.reply());
+        long maxBytes =
+                replies.stream().mapToLong(Bytes::length).sum() + RespWriter.MAX_MESSAGE_BYTES;
         Iterator<Bytes> fromShard = replies.iterator();
         WireWriter out = new WireWriter().raw(RespWriter.arrayHeader(all.size()));
         return Promise.forEach(
@@ -209,7 +211,7 @@ final class Transaction {
                         each -> {
                             LocalCommand local = client.shared.local(each.command);
                             if (local == null) return Promise.of(out.raw(fromShard.next()));
-                            return out.size() > RespWriter.MAX_MESSAGE_BYTES
+                            return out.size() > maxBytes
                                     ? Promise.of(
                                             out.raw(
                                                     client.encode(

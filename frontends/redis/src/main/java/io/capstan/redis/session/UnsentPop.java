@@ -11,7 +11,6 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.ReplyReader;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
-import io.capstan.serving.cluster.GatewayLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,28 +20,56 @@ import java.util.List;
 final class UnsentPop {
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-    private UnsentPop() {}
+    private final Client client;
+    private final DatabaseLink database;
+    private final List<Bytes> push;
+
+    private UnsentPop(Client client, DatabaseLink database, List<Bytes> push) {
+        this.client = client;
+        this.database = database;
+        this.push = push;
+    }
 
     /// False if the reply holds nothing that has left the database.
     static boolean putBack(
             Client client, DatabaseLink database, Command command, List<Bytes> words, Bytes reply) {
-        if (!(ReplyReader.decode(reply) instanceof Reply.Array popped)) return false;
-        List<Bytes> strings = new ArrayList<>();
-        flatten(popped, strings);
+
         List<String> inverse =
                 switch (command.name()) {
                     case "blpop" -> List.of("lpush");
                     case "brpop" -> List.of("rpush");
-                    case "blmpop" -> List.of(side(words).equals("left") ? "lpush" : "rpush");
+                    case "blmpop" ->
+                            List.of(
+                                    reply.at(0) == '*' && side(words).equals("left")
+                                            ? "lpush"
+                                            : "rpush");
                     case "bzpopmin", "bzpopmax", "bzmpop" -> List.of("zadd", "nx");
                     default -> List.of();
                 };
         if (inverse.isEmpty()) return false;
+        Reply decoded = ReplyReader.decode(reply);
+        if (decoded instanceof Reply.Failure(String why) && why.startsWith(Errors.UNKNOWN))
+            client.shared
+                    .node
+                    .loop()
+                    .warn(
+                            lossOf(
+                                    command.keys().in(words).stream()
+                                            .findFirst()
+                                            .orElse(Bytes.EMPTY),
+                                    database,
+                                    why));
+        if (!(decoded instanceof Reply.Array popped)) return false;
+        List<Bytes> strings = new ArrayList<>();
+        flatten(popped, strings);
         // Reversed, the elements get their old order, and each score comes before its member.
         List<Bytes> again = new ArrayList<>(inverse.stream().map(Texts::bytes).toList());
         again.add(1, strings.getFirst());
         again.addAll(strings.subList(1, strings.size()).reversed());
-        send(client, database, again);
+        UnsentPop pop = new UnsentPop(client, database, again);
+        client.shared.unsentPops.add(pop);
+        if (client.shared.isStopping) pop.warnOfStop();
+        pop.send();
         return true;
     }
 
@@ -61,19 +88,30 @@ final class UnsentPop {
 
     /// Tries again for as long as a refusal can pass. After an unknown outcome it does not, since
     /// that could double the job.
-    private static void send(Client client, DatabaseLink database, List<Bytes> words) {
-        GatewayLoop loop = client.shared.node.loop();
+    private void send() {
         database.batcher()
-                .call(client.user(), Database.Mode.COMMAND, words)
+                .call(client.user(), Database.Mode.COMMAND, push)
                 .whenDone(
-                        _ -> {},
+                        _ -> client.shared.unsentPops.remove(this),
                         RedisError.class,
-                        error -> {
-                            String why = error.reply().text();
-                            if (why.startsWith(Errors.TRY_AGAIN))
-                                loop.schedule(RETRY_DELAY, () -> send(client, database, words));
-                            else loop.warn(lossOf(words.get(1), database, why));
-                        });
+                        this::refused);
+    }
+
+    private void refused(RedisError error) {
+        if (Errors.isPassing(client.encode(error.reply()))) {
+            var _ = client.shared.node.loop().schedule(RETRY_DELAY, this::send);
+            return;
+        }
+        client.shared.unsentPops.remove(this);
+        warn("putting it back gave " + error.reply().text());
+    }
+
+    void warnOfStop() {
+        warn("the node stops while it puts it back");
+    }
+
+    private void warn(String why) {
+        client.shared.node.loop().warn(lossOf(push.get(1), database, why));
     }
 
     private static String lossOf(Bytes key, DatabaseLink database, String why) {
@@ -81,7 +119,7 @@ final class UnsentPop {
                 + Texts.quoted(key)
                 + "' in "
                 + database.table().name()
-                + " for a client that has left may be lost; putting it back gave: "
+                + " for a client that has left may be lost: "
                 + why;
     }
 }

@@ -21,6 +21,9 @@ public final class Database {
     /// How long an absent key stays marked as watched or awaited. After that, `EXEC` fails.
     private static final long MARK_MILLIS = 3_600_000;
 
+    /// A reply is copied while it grows, and into the output.
+    private static final int REPLY_COPIES = 3;
+
     /// How the program runs.
     public enum Mode {
         COMMAND,
@@ -60,9 +63,31 @@ public final class Database {
     }
 
     /// Takes what the gateway knows of the table; see [State].
-    public void describe(int number, long roomBytes) {
+    public void describe(int number, long roomBytes, @Nullable Limits limits) {
+        storage.limits = limits;
+        storage.countsGrowth = roomBytes > 0 && limits != null && limits.isLong();
         storage.state.number = number;
         storage.state.roomBytes = roomBytes;
+    }
+
+    /// Null in a call of cluster version 14, which must keep its results.
+    public @Nullable Limits limits() {
+        return storage.limits;
+    }
+
+    /// See [ProgramRows#scaled].
+    public int scaled(int steps) {
+        return storage.rows.scaled(steps);
+    }
+
+    /// Pays for memory that a command fills beside the trees.
+    public void hold(long bytes) {
+        storage.hold(bytes);
+    }
+
+    /// The same for so many small objects.
+    public void holdObjects(long count) {
+        hold(count * Storage.OBJECT_BYTES);
     }
 
     public long number() {
@@ -90,7 +115,15 @@ public final class Database {
 
     /// Ends the run, without effect, if a reply of so many bytes could not be sent.
     public void requireReplyFits(long bytes) {
-        if (bytes > RespWriter.MAX_MESSAGE_BYTES) storage.rows.requireOutputFits(Long.MAX_VALUE);
+        if (bytes <= RespWriter.MAX_MESSAGE_BYTES) return;
+        Limits limits = storage.limits;
+        if (limits == null) storage.rows.requireOutputFits(Long.MAX_VALUE);
+        else if (!limits.isLong() || bytes > Limits.MAX_REPLY_BYTES)
+            throw new BudgetExceeded(
+                    "ERR a reply has at most "
+                            + Limits.MAX_REPLY_BYTES
+                            + " bytes; read less at once");
+        else storage.requireRoom(REPLY_COPIES * bytes);
     }
 
     public EventLog events() {
@@ -258,7 +291,7 @@ public final class Database {
         store(value);
     }
 
-    private Value marked(Bytes key) {
+    Value marked(Bytes key) {
         Value value = head(key);
         if (value == null) {
             value = create(key, Type.NONE);

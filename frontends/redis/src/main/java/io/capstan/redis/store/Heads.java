@@ -38,13 +38,16 @@ final class Heads {
         if (key.length() > Database.MAX_KEY_BYTES) return null;
         Optional<Value> value = known.get(key);
         if (value == null) {
-            value =
-                    storage.rows
-                            .value(RowKeys.hashed(prefix, key))
-                            .map(row -> Value.read(storage, area, key, row));
+            value = storage.rows.value(RowKeys.hashed(prefix, key)).map(row -> held(key, row));
+            storage.hold(Storage.OBJECT_BYTES + key.length());
             known.put(key, value);
         }
         return value.orElse(null);
+    }
+
+    private Value held(Bytes key, Bytes row) {
+        storage.hold(Storage.OBJECT_BYTES + 2L * row.length());
+        return Value.read(storage, area, key, row);
     }
 
     /// Null removes the row.
@@ -52,7 +55,8 @@ final class Heads {
         storage.requireWritable();
         storage.spend(Storage.UNITS_PER_STEP / 2);
         known.put(key, Optional.ofNullable(value));
-        changed.put(RowKeys.hashed(prefix, key), key);
+        if (changed.put(RowKeys.hashed(prefix, key), key) == null)
+            storage.hold(3L * (Storage.OBJECT_BYTES + key.length()));
     }
 
     /// Passes row keys and values in the order of the hashes, while `visitor` returns true.

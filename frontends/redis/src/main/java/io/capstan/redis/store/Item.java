@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 
 /// An element of a [Tree]. The items of a list have empty keys.
 public record Item(Bytes key, Bytes value) {
-    int bytes() {
+    public int bytes() {
         return key.length() + value.length() + 2;
     }
 }

@@ -10,6 +10,9 @@ import java.util.List;
 final class Pages {
     private static final int PART_BYTES = 512 << 10;
 
+    /// A part's number is one byte of its key. A command that would need more is taken back.
+    private static final int MAX_PARTS = 256;
+
     private final Storage storage;
     private final Bytes area;
     private final List<Node.Child> removed = new ArrayList<>(0);
@@ -28,13 +31,20 @@ final class Pages {
 
     Node read(Node.Child child) {
         if (child.node != null) return child.node;
-        Bytes page = Bytes.EMPTY;
-        for (int part = 0; part < child.parts; part++) {
-            Bytes row = storage.rows.value(key(child.page, part)).orElseThrow();
-            page = part == 0 ? row : page.concat(row);
+        Bytes page = row(child, 0);
+        if (child.parts > 1) {
+            WireWriter whole = new WireWriter(child.parts * PART_BYTES).raw(page);
+            for (int part = 1; part < child.parts; part++) whole.raw(row(child, part));
+            page = whole.take();
         }
-        child.node = Node.read(new WireReader(page));
-        return child.node;
+        Node node = Node.read(new WireReader(page));
+        storage.hold(page.length() + (long) Storage.OBJECT_BYTES * node.items.size());
+        child.node = node;
+        return node;
+    }
+
+    private Bytes row(Node.Child child, int part) {
+        return storage.rows.value(key(child.page, part)).orElseThrow();
     }
 
     /// The child has left its tree.
@@ -79,6 +89,11 @@ final class Pages {
         if (tree == 0) tree = storage.nextNumber();
         if (child.page == 0) child.page = ++lastPage;
         int parts = Math.ceilDiv(page.length(), PART_BYTES);
+        if (parts > MAX_PARTS)
+            throw new BudgetExceeded(
+                    "ERR an element of a collection must have less than "
+                            + MAX_PARTS * PART_BYTES
+                            + " bytes");
         for (int part = 0; part < parts; part++) {
             int from = part * PART_BYTES;
             storage.put(

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.policy.MemoryOptions;
 import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.kernel.program.ProgramRows;
+import org.jspecify.annotations.Nullable;
 
 /// What the parts of a database share during one run of its program: rows, state and budget.
 final class Storage {
@@ -16,11 +17,21 @@ final class Storage {
 
     private static final int CHEAP_PAGES = 1_024;
 
+    /// About what the objects around a key or an item take in memory, with its place in a reply.
+    static final int OBJECT_BYTES = 128;
+
     final ProgramRows rows;
     final State state;
     final Database.Mode mode;
     final Garbage garbage;
 
+    /// Null for a call without any, and once the commands have run.
+    @Nullable Limits limits;
+
+    /// Whether [#writtenBytes] leaves out the rows that are replaced. That costs a read for each.
+    boolean countsGrowth;
+
+    private long heldBytes;
     private long unpaidUnits;
     private long writtenBytes;
     private int changedPages;
@@ -41,6 +52,19 @@ final class Storage {
         if (unpaidUnits < UNITS_PER_STEP) return;
         rows.spend(unpaidUnits / UNITS_PER_STEP);
         unpaidUnits %= UNITS_PER_STEP;
+        hold(0);
+    }
+
+    /// Counts memory that the run may keep until it ends, and checks the limits.
+    void hold(long bytes) {
+        heldBytes += bytes;
+        requireRoom(0);
+    }
+
+    void requireRoom(long bytes) {
+        if (limits == null) return;
+        if (heldBytes + bytes > limits.memoryBytes()) throw limits.memoryExceeded();
+        if (rows.usedSteps() > rows.scaled(limits.steps())) throw limits.stepsExceeded();
     }
 
     void spendOnChangedPage() {
@@ -60,6 +84,11 @@ final class Storage {
 
     void put(Bytes key, Bytes value) {
         writtenBytes += MemoryOptions.ROW_OVERHEAD + key.length() + value.length();
+        if (countsGrowth)
+            rows.value(key)
+                    .ifPresent(old ->
+                            writtenBytes -=
+                                    MemoryOptions.ROW_OVERHEAD + key.length() + old.length());
         rows.put(key, value);
     }
 

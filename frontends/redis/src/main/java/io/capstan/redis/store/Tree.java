@@ -241,6 +241,7 @@ public final class Tree {
     private void change(Path path, @Nullable Item old, @Nullable Item added) {
         storage.requireWritable();
         storage.spend(CHANGE_UNITS + (added == null ? 0 : added.bytes() / BYTES_PER_UNIT));
+        if (added != null) storage.hold(Storage.OBJECT_BYTES + 3L * added.bytes());
         Node leaf = path.nodes.getLast();
         int position = path.positions.getLast();
         if (old != null) leaf.itemBytes -= leaf.items.remove(position).bytes();

@@ -47,6 +47,8 @@ public record Upkeep(Database database) {
     public void finish(int program, Bytes arguments) {
         Storage storage = database.storage;
         State state = storage.state;
+        storage.limits = null;
+        storage.countsGrowth = false;
         long now = database.nowMillis();
         boolean mustAdvance = state.upkeepMillis == 0;
         if (mustAdvance || !hasEnough()) storage.garbage.sweep(this::hasEnough);

@@ -53,6 +53,7 @@ public final class Value {
     public void setHeader(Bytes value) {
         if (value.length() > MAX_HEADER_BYTES) throw new IllegalArgumentException("a long header");
         storage.spend(value.length() / 64);
+        storage.hold(3L * Math.max(0, value.length() - header.length()));
         header = value;
     }
 

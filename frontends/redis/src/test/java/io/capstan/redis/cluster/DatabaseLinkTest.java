@@ -6,16 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
-import io.capstan.core.request.AdminOperation;
 import io.capstan.redis.SimulatedRedis;
+import io.capstan.redis.command.Lookups;
+import io.capstan.redis.program.AllCommands;
 import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Event;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.session.User;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +22,8 @@ import org.junit.jupiter.api.Test;
 class DatabaseLinkTest {
     private final SimulatedRedis redis = new SimulatedRedis(1);
     private final GatewayNode node = redis.cluster.gateways().node(1);
-    private final DatabaseLink link = DatabaseLink.open(node, 0);
+    private final DatabaseLink link =
+            DatabaseLink.open(node, 0, AllCommands.table(), new Lookups());
     private int losses;
 
     @Test
@@ -56,16 +56,14 @@ class DatabaseLinkTest {
     }
 
     @Test
-    void aUsersCommandsShareAnEntryUnlessALimitCountsThem() {
+    void aUsersCommandsShareAnEntryAndALimitCountsEach() {
         redis.connect(1).run("set k 1");
         assertThat(entriesOfTwentyWrites()).isOne();
-        redis.cluster.await(
-                node.cluster()
-                        .administer(
-                                new AdminOperation.ChangeSettings(
-                                        new TreeMap<>(Map.of("limit/redis.0/", "1000")))));
-        redis.pass(2_000);
-        assertThat(entriesOfTwentyWrites()).isEqualTo(20);
+        redis.set("limit/redis.0/", "50");
+        assertThat(entriesOfTwentyWrites()).isEqualTo(4);
+        long startMillis = node.loop().wallMillis();
+        for (int i = 0; i < 9; i++) entriesOfTwentyWrites();
+        assertThat(node.loop().wallMillis() - startMillis).isGreaterThan(2_500);
     }
 
     private long entriesOfTwentyWrites() {

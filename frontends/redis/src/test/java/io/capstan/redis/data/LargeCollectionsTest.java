@@ -56,7 +56,14 @@ class LargeCollectionsTest {
         for (String line : lines) {
             List<Bytes> words = Stream.of(line.split(" ")).map(Texts::bytes).toList();
             ProgramCall call =
-                    new Batch(Database.Mode.COMMAND, false, 0, 0, List.of(Unit.of(words, false)))
+                    new Batch(
+                                    Database.Mode.COMMAND,
+                                    false,
+                                    0,
+                                    0,
+                                    null,
+                                    1,
+                                    List.of(Unit.of(words, false)))
                             .call();
             CountingRows rows = new CountingRows(db.shard);
             ProgramRun run =

@@ -74,6 +74,8 @@ class SmallCollectionsTest {
     @Test
     void aHugeCountEndsInTheBudgetsError() {
         db.run("sadd s a");
+        assertThat(db.run("srandmember s -9999999")).contains("redis.max_");
+        db.limits = null;
         assertThatThrownBy(() -> db.run("srandmember s -9223372036854775807"))
                 .isInstanceOf(IllegalStateException.class);
     }

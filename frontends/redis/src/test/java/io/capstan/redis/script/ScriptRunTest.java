@@ -56,7 +56,7 @@ class ScriptRunTest {
             })
     void aScriptOverItsBudgetChangesNothing(String script) {
         assertThat(eval("redis.call('set', 'a', 1) " + script))
-                .startsWith("-ERR the script ")
+                .startsWith("-ERR the command needs ")
                 .contains("taken back");
         assertThat(database.run("GET a")).isEqualTo("nil");
     }
@@ -114,5 +114,12 @@ class ScriptRunTest {
         String script = "return {redis.acl_check_cmd('get'), redis.acl_check_cmd('set', 'k', 1)}";
         assertThat(eval(script) + run("EVAL_RO", script, "0")).isEqualTo("[1, 1][1, nil]");
         assertThat(eval("redis.acl_check_cmd('nothing')")).startsWith("-ERR Invalid command");
+    }
+
+    @Test
+    void aCallWithoutLimitsKeepsItsResults() {
+        database.limits = null;
+        assertThat(eval("while true do end"))
+                .startsWith("-ERR the script needs more than 10000000 steps");
     }
 }

@@ -56,7 +56,8 @@ class AcrossNodesTest {
     }
 
     @Test
-    void aConsumerGetsABacklogOfSeveralRepliesInParts() {
+    void aConsumerGetsABacklogBeyondTheLimitsInParts() {
+        redis.set("redis.max_memory", "8MiB");
         producer.run("xgroup create s g 0 mkstream");
         for (int id = 1; id <= 6; id++)
             producer.run(

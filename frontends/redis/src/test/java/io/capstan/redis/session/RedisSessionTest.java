@@ -6,7 +6,7 @@ import io.capstan.redis.SimulatedRedis;
 import io.capstan.redis.command.Command;
 import io.capstan.redis.data.ChannelCommands;
 import io.capstan.redis.data.SessionSteps;
-import io.capstan.redis.resp.RespWriter;
+import io.capstan.redis.resp.RequestReader;
 import io.capstan.redis.resp.Texts;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -58,19 +58,20 @@ class RedisSessionTest {
 
     @Test
     void anOversizedRequestIsRefusedAndTheNextOneServed() {
-        client.sendWords("set", "k", "x".repeat(RespWriter.MAX_MESSAGE_BYTES));
+        client.sendWords("set", "k", "x".repeat(RequestReader.MAX_REQUEST_BYTES));
         client.sendWords("set", "k", "x".repeat(4_000_000));
         assertThat(client.read() + " | " + client.read())
-                .isEqualTo("-ERR a command has at most 4128768 bytes | OK");
+                .isEqualTo("-ERR a command has at most 67108864 bytes | OK");
         assertThat(client.run("get k")).hasSize(4_000_000);
     }
 
     @Test
     void aReplyThatIsTooLongFailsAloneAndChangesNothing() {
+        redis.set("redis.max_memory", "8MiB");
         for (int i = 0; i < 3; i++) client.sendWords("rpush", "l", "x".repeat(1_500_000));
         for (int i = 0; i < 3; i++) client.read();
         assertThat(client.run("incr n", "lpop l 3", "incr n", "llen l"))
-                .matches("1 \\| -ERR the command changed nothing.* \\| 2 \\| 3");
+                .matches("1 \\| -ERR .*redis.max_memory.* \\| 2 \\| 3");
     }
 
     @Test
@@ -81,7 +82,7 @@ class RedisSessionTest {
         assertThat(
                         client.run(
                                 "incr m",
-                                "eval \"redis.call('incr', 'n') while true do end\" 0",
+                                "eval \"redis.call('incr', 'n') string.rep('x', 2e9)\" 0",
                                 "incr m"))
                 .matches("1 \\| -ERR .* \\| 2");
         assertThat(other.read() + client.run("get n")).isEqualTo("11");
@@ -235,6 +236,7 @@ class RedisSessionTest {
 
     @Test
     void aTransactionPaysForCompilingEachLargeScriptOnce() {
+        redis.set("redis.max_steps", "260000");
         List<String> calls = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             client.sendWords("script", "load", "return " + i + " ".repeat(500_000));
@@ -245,7 +247,7 @@ class RedisSessionTest {
                 .endsWith("[0, 0, 0, 0]");
         client.run("multi");
         calls.forEach(client::run);
-        assertThat(client.run("exec")).startsWith("-ERR the command changed nothing");
+        assertThat(client.run("exec")).contains("redis.max_steps");
     }
 
     @Test
@@ -257,7 +259,7 @@ class RedisSessionTest {
                                 "client kill skipme maybe",
                                 "client kill 10.0.0.1:0",
                                 "client kill laddr x:1"))
-                .matches("-ERR syntax error \\| -ERR .* use ID \\| 0");
+                .matches("-ERR syntax error \\| -ERR No such client \\| 0");
         assertThat(other.run("ping")).isEqualTo("PONG");
     }
 

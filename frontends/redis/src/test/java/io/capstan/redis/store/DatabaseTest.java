@@ -70,6 +70,7 @@ class DatabaseTest {
 
     @Test
     void aCommandPaysForThePagesThatItChanges() {
+        db.limits = null;
         String pageOfItsOwn = "x".repeat(1_100);
         for (int i = 0; i < 26_000; i++) db.call("hset", "h", "f" + i, pageOfItsOwn);
         IntFunction<String> deletion =
@@ -204,7 +205,14 @@ class DatabaseTest {
         Output output =
                 Output.decode(
                         db.shard.command(
-                                new Batch(Database.Mode.COMMAND, false, 0, 20_000, List.of(copy))
+                                new Batch(
+                                                Database.Mode.COMMAND,
+                                                false,
+                                                0,
+                                                20_000,
+                                                null,
+                                                1,
+                                                List.of(copy))
                                         .call()));
         assertThat(((Output.Rejected) output).answer().reply().utf8()).startsWith("-OOM");
         assertThat(db.run("keys *")).isEqualTo("[a]");

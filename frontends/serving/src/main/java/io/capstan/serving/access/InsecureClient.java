@@ -6,7 +6,7 @@ import io.capstan.serving.session.User;
 import java.util.Optional;
 
 /// A client of a node without security, which believes every name.
-public record InsecureClient(GatewayLoop loop, String address, String localAddress)
+public record InsecureClient(GatewayLoop loop, String address, int port, String localAddress)
         implements RemoteClient {
     @Override
     public Optional<User> certifiedUser() {

@@ -9,6 +9,8 @@ public interface RemoteClient {
     /// Its IP address.
     String address();
 
+    int port();
+
     /// The `host:port` at which it has reached this node.
     String localAddress();
 

@@ -1,6 +1,7 @@
 package io.capstan.serving.cluster;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
@@ -13,6 +14,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /// What this node knows of the cluster. No call waits, and any answer may be a moment old.
 public interface ClusterView {
@@ -39,8 +41,14 @@ public interface ClusterView {
 
     List<StandingJob> standingJobs();
 
-    /// Whether some rate limit counts the requests of this user for this table.
-    boolean isRateLimited(String table, String user);
+    /// The lowest rate limit for this user and table, in requests per second; the greatest number
+    /// if there is none.
+    long rateLimit(String table, String user);
+
+    ClusterSettings settings();
+
+    /// For how many seconds each table that has a grace keeps its deletions.
+    SortedMap<String, Long> deletionGraces();
 
     /// Names the last `capstan recover` of this cluster; empty if there was none.
     Bytes lastRecovery();

@@ -2,6 +2,8 @@ package io.capstan.serving.node;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.ClusterSettings;
+import io.capstan.core.catalog.DeletionGrace;
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.RateLimit;
@@ -63,13 +65,25 @@ final class HostView implements ClusterView {
     }
 
     @Override
-    public boolean isRateLimited(String table, String user) {
+    public long rateLimit(String table, String user) {
         if (limitsAtChanges != catalog.changes()) limits = RateLimit.in(catalog.rows());
         limitsAtChanges = catalog.changes();
+        long lowest = Long.MAX_VALUE;
         for (RateLimit limit : limits)
             if ((limit.user().isEmpty() || limit.user().equals(user))
-                    && (limit.table().isEmpty() || limit.covers(table))) return true;
-        return false;
+                    && (limit.table().isEmpty() || limit.covers(table)))
+                lowest = Math.min(lowest, limit.perSecond());
+        return lowest;
+    }
+
+    @Override
+    public SortedMap<String, Long> deletionGraces() {
+        return DeletionGrace.all(catalog.rows());
+    }
+
+    @Override
+    public ClusterSettings settings() {
+        return ClusterSettings.of(catalog.rows());
     }
 
     @Override

@@ -43,6 +43,11 @@ public interface ClientConnection {
         write(part);
     }
 
+    /// [#write] for a message that other clients get too. Only on the loop.
+    default void writeShared(SharedMessage message) {
+        write(message.bytes());
+    }
+
     /// False while the client lags behind its answers. Only on the loop.
     boolean isWritable();
 

@@ -25,7 +25,8 @@ final class Registers implements Program {
                     .replace(' ', '\t');
 
     private static final String ENDLESS =
-            "redis.call('set',KEYS[1],'-1') while true do end".replace(' ', '\t');
+            "redis.call('set',KEYS[1],'-1') while true do string.rep('x',2e9) end"
+                    .replace(' ', '\t');
 
     private final RedisClients clients;
     private final StreamingLinearizabilityChecker checker =

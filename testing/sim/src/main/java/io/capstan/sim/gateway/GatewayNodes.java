@@ -44,7 +44,7 @@ public final class GatewayNodes {
         Instance(SimulatedLoop loop, GatewayNode node, String address) {
             this.loop = loop;
             this.node = node;
-            client = new InsecureClient(loop, "127.0.0.1", address);
+            client = new InsecureClient(loop, "127.0.0.1", 0, address);
         }
     }
 

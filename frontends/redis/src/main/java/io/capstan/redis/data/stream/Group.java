@@ -153,9 +153,19 @@ final class Group {
         long id = old == null ? stream.nextNumber() : old.number;
         long now = stream.nowMillis();
         long active = isActive ? now : old == null ? -1 : old.activeMillis;
+        Member member = new Member(consumer, id, now, active);
+        put(member);
+        return member;
+    }
+
+    void put(Member member) {
         consumers.put(
-                consumer, new WireWriter(24).varint(id).varint(now).varint(active + 1).take());
-        return new Member(consumer, id, now, active);
+                member.name,
+                new WireWriter(24)
+                        .varint(member.number)
+                        .varint(member.seenMillis)
+                        .varint(member.activeMillis + 1)
+                        .take());
     }
 
     /// Returns how many entries were pending for it.

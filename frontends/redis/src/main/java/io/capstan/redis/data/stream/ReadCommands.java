@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReadCommands {
     /// The `COUNT` for a read whose reply was too long. It shrinks by the factor until the reply
     /// fits.
-    private static final long FIRST_REDUCED_COUNT = 2_048;
+    private static final long FIRST_REDUCED_COUNT = 16_384;
 
     private static final int REDUCTION_FACTOR = 8;
 

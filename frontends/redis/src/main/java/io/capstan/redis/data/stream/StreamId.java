@@ -12,7 +12,7 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
     static final StreamId MIN = new StreamId(0, 0);
     static final StreamId MAX = new StreamId(-1, -1);
 
-    private static final int BYTES = 16;
+    static final int BYTES = 16;
 
     /// A missing sequence number is 0.
     static StreamId parse(Bytes word) {
@@ -71,7 +71,7 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
         return at(item.key(), item.key().length() - BYTES);
     }
 
-    private static StreamId at(Bytes bytes, int offset) {
+    static StreamId at(Bytes bytes, int offset) {
         return new StreamId(bytes.longAt(offset), bytes.longAt(offset + Long.BYTES));
     }
 

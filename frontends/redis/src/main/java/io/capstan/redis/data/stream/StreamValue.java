@@ -32,7 +32,7 @@ final class StreamValue {
     /// Of the groups and consumers. Keys hold these numbers, which are shorter than names.
     private long lastNumber;
 
-    private StreamValue(Database database, Value value) {
+    StreamValue(Database database, Value value) {
         this.database = database;
         this.value = value;
         entries = section(Section.ENTRIES);
@@ -148,7 +148,7 @@ final class StreamValue {
         database.notifications().send('t', event, value.key());
     }
 
-    private void writeHeader() {
+    void writeHeader() {
         WireWriter out = new WireWriter(48).bytes(lastId.bytes()).bytes(maxDeletedId.bytes());
         value.setHeader(out.varint(entriesAdded).varint(lastNumber).take());
     }

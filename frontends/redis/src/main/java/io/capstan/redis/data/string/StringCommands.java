@@ -131,7 +131,7 @@ public final class StringCommands {
     }
 
     /// The key keeps its expiry.
-    private static void replace(Call call, Bytes content, String event) {
+    static void replace(Call call, Bytes content, String event) {
         Value old = call.database().find(call.get(1));
         Value value = StringValue.create(call.database(), call.get(1), content).value();
         if (old != null) value.setExpiry(old.expiresAtMillis());

@@ -46,7 +46,7 @@ public record ScoredSet(Value value) {
         return stored == null ? null : scoreOf(stored);
     }
 
-    void put(Bytes member, double score) {
+    public void put(Bytes member, double score) {
         Bytes stored = Bytes.ofLong(ordered(score));
         Bytes old = members().put(member, stored);
         if (old != null) value.tree().remove(key(old, member));
@@ -90,7 +90,7 @@ public record ScoredSet(Value value) {
         return members;
     }
 
-    Ranks ranks() {
+    public Ranks ranks() {
         return new Ranks(0, size());
     }
 

@@ -1,4 +1,4 @@
-package io.capstan.redis.command;
+package io.capstan.redis.store;
 
 import io.capstan.redis.resp.Reply;
 
