@@ -7,7 +7,7 @@
 [ $# -gt 0 ] || set -- bullmq sidekiq
 use_valkey
 for name; do "use_$name"; done
-export JOBS=${JOBS:-100000}
+export JOBS=100000
 
 without_election() {
     local shard before

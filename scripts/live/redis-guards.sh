@@ -19,6 +19,7 @@ misbehaviour() {
     local shard before
     begin --set gateway.write_timeout=10s
     within 60 "redis.0 is created" cli 1 eval "for i = 1, 100000 do end return redis.call('set', KEYS[1], 1)" 1 created
+    quietly on 1 cluster set redis.max_steps=150000 redis.max_memory=64MiB
     step bad_frames
     shard=$(shard_of redis.0) before=$(elections "$shard" 1 2 3)
     step endless_scripts

@@ -1,18 +1,19 @@
 // A queue has kept all its completed jobs, and its owner now keeps 1,000. The script that completes the next job removes the others.
 const assert = require('assert');
-const { once } = require('events');
 const { Queue, Worker } = require('bullmq');
 const Redis = require('ioredis');
 
 const [first, second] = process.env.REDIS_PORTS.split(' ').map(port => ({ host: '127.0.0.1', port: +port }));
 // Copying a completed job is quicker than running so many.
-const copy = `for i = ARGV[1], ARGV[1] + 499 do
+const copy = `for i = ARGV[1], ARGV[1] + 24999 do
   redis.call('copy', 'bull:mail:1', 'bull:mail:old' .. i) redis.call('zadd', 'bull:mail:completed', i, 'old' .. i) end`;
 
 async function completeOne(queue, options) {
   const worker = new Worker('mail', async () => 'sent', { connection: second, ...options });
   worker.on('failed', (_, error) => assert.fail(error));
-  await Promise.all([once(worker, 'completed'), queue.add('send', { to: 'ada@example.com' })]);
+  // Its other commands wait behind the cleanup, on a slow machine beyond their deadline.
+  worker.on('error', error => console.log(error.message));
+  await Promise.all([new Promise(done => worker.on('completed', done)), queue.add('send', { to: 'ada@example.com' })]);
   await worker.close();
 }
 
@@ -20,7 +21,7 @@ async function completeOne(queue, options) {
   const redis = new Redis(first);
   const queue = new Queue('mail', { connection: first });
   await completeOne(queue, {});
-  for (let from = 0; from < process.env.JOBS; from += 500) await redis.eval(copy, 0, from);
+  for (let from = 0; from < process.env.JOBS; from += 25000) await redis.eval(copy, 0, from);
   console.time('removeOnComplete');
   await completeOne(queue, { removeOnComplete: { count: 1000 } });
   console.timeEnd('removeOnComplete');

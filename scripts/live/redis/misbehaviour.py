@@ -65,7 +65,7 @@ def bad_frames():
         assert exchange(frame)[:4] in (b"", b"-ERR"), frame[:20]
     for frame in (b"*2147483647\r\n", b"*3\r\n$3\r\nSET\r\n$8\r\nsmuggled\r\n$500000000\r\nabc", request(b"SET", b"smuggled", b"1")[:-2]):
         assert exchange(frame, ends=True) == b"", frame
-    for words in ([b"SET", b"smuggled", bytes(40 * MIB)], [b"RPUSH", b"smuggled", *[b"element"] * 500_000], [b"SET", bytes(100_000), b"1"],
+    for words in ([b"SET", b"smuggled", bytes(70 * MIB)], [b"RPUSH", b"smuggled", *[b"element"] * 1_200_000], [b"SET", bytes(100_000), b"1"],
                   [b"SETRANGE", b"smuggled", b"9999999999", b"1"]):
         reply = exchange(request(*words) + b"PING\r\n", ends=True)
         assert reply[:4] in (b"-ERR", b"-OOM") and reply.endswith(b"\r\n+PONG\r\n"), (words[0], reply)

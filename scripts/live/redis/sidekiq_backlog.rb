@@ -3,14 +3,14 @@ require 'sidekiq'
 require 'sidekiq/api'
 
 # All three replicas do the work on this machine's cores.
-Sidekiq.configure_client { |config| config.redis = { url: "redis://127.0.0.1:#{ENV['REDIS_PORTS'].split.last}/0", network_timeout: 60 } }
+Sidekiq.configure_client { |config| config.redis = { url: "redis://127.0.0.1:#{ENV['REDIS_PORTS'].split.last}/0", network_timeout: 180 } }
 
 def job(number)
   Sidekiq.dump_json(class: 'Mail', args: [number], queue: 'default', jid: format('%024x', number), retry_count: 25,
                     error_class: 'Net::ReadTimeout', error_message: 'the mail server did not answer', failed_at: number)
 end
 
-(1..Integer(ENV['JOBS'])).each_slice(500) { |some| Sidekiq.redis { |redis| redis.zadd('dead', some.map { |n| [n, job(n)] }) } }
+(1..Integer(ENV['JOBS'])).each_slice(25_000) { |some| Sidekiq.redis { |redis| redis.zadd('dead', some.map { |n| [n, job(n)] }) } }
 dead = Sidekiq::DeadSet.new
 began = Time.now
 dead.kill(job(0), notify_failure: false)

@@ -194,7 +194,7 @@ final class ColdRows {
                         .programs()
                         .longEntry()
                         .delays(
-                                program.call(),
+                                program,
                                 entry.stamp(),
                                 context.programs(),
                                 (job, ended) ->

@@ -2,6 +2,7 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClientId;
+import io.capstan.core.id.RequestId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestTag;
@@ -44,6 +45,12 @@ final class DedupRecords {
         ClientRecord record = ClientRecord.decode(stored);
         clients.put(client, record);
         expiring.add(new RecordExpiry(record.until(), client));
+    }
+
+    boolean isRepeated(RequestId id) {
+        ClientRecord record = clients.get(id.client());
+        return record != null
+                && (id.number() < record.lowest() || record.outcomeOf(id.number()).isPresent());
     }
 
     /// The answer if the command must not be applied; empty if it must be.

@@ -1,7 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.request.ProgramCall;
+import io.capstan.core.request.Command;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.program.ProgramRun;
 import io.capstan.kernel.program.ShardPrograms;
@@ -29,16 +29,16 @@ public final class LongEntry {
         return isRunning;
     }
 
-    /// Whether the next entry, which has this call, must wait. `start` gets a job to run, and what
-    /// to call after it.
+    /// Whether the next entry, which has this command, must wait. `start` gets a job to run, and
+    /// what to call after it.
     public boolean delays(
-            ProgramCall call,
+            Command.Program command,
             HybridTime stamp,
             ShardPrograms known,
             BiConsumer<ProgramJob, Runnable> start) {
-        if (job != null || !known.isLong(call)) return isRunning;
+        if (job != null || !known.isLong(command.call())) return isRunning;
         if (shard.hasPending()) return true;
-        job = shard.programs().commandJob(call, known, stamp).orElse(null);
+        job = shard.programs().commandJob(command, known, stamp).orElse(null);
         if (job == null) return false;
         index = shard.appliedIndex() + 1;
         isRunning = true;

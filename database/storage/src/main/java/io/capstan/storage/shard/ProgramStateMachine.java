@@ -77,8 +77,11 @@ public final class ProgramStateMachine {
 
     /// A job with the same result as applying the call next would have. Empty if only the loop can
     /// tell that result.
-    Optional<ProgramJob> commandJob(ProgramCall call, ShardPrograms known, HybridTime stamp) {
-        if (refusal(call, known).isPresent()
+    Optional<ProgramJob> commandJob(
+            Command.Program command, ShardPrograms known, HybridTime stamp) {
+        ProgramCall call = command.call();
+        if (dedup.isRepeated(command.tag().id())
+                || refusal(call, known).isPresent()
                 || !shard.transactions().prepared().isEmpty()
                 || shard.appliedStamp().isAfter(stamp)) return Optional.empty();
         return Optional.of(
@@ -142,8 +145,7 @@ public final class ProgramStateMachine {
     private Outcome recorded(Command.Program command, Bytes output, long index, HybridTime stamp) {
         Outcome outcome = shard.done(new Result.ProgramOutput(output), index, stamp);
         boolean fits = output.length() <= MAX_RECORDED_OUTPUT_BYTES;
-        if (!fits && output.length() <= ProgramBudget.MAX_OUTPUT_BYTES)
-            recent.add(command.tag().id(), output, stamp);
+        if (!fits) recent.add(command.tag().id(), output, stamp);
         dedup.record(
                 command.tag(), fits ? outcome : shard.done(new Result.OutputLost(), index, stamp));
         return outcome;

@@ -3,6 +3,7 @@ package io.capstan.storage.shard;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.program.ProgramBudget;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ final class RecentOutputs {
     private long bytes;
 
     void add(RequestId id, Bytes output, HybridTime stamp) {
+        if (output.length() > ProgramBudget.MAX_OUTPUT_BYTES) return;
         while (!outputs.isEmpty()
                 && (bytes + output.length() > MAX_BYTES
                         || stamp.millis() - outputs.firstEntry().getValue().stamp().millis()

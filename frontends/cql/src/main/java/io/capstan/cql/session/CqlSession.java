@@ -284,8 +284,12 @@ final class CqlSession implements GatewaySession {
         if (unsentEvents <= MAX_UNSENT_EVENTS) {
             connection.write(frame);
         } else {
-            phase = Phase.ENDING;
-            connection.wake();
+            disconnect();
         }
+    }
+
+    void disconnect() {
+        phase = Phase.ENDING;
+        connection.wake();
     }
 }

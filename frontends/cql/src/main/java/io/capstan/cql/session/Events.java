@@ -54,6 +54,21 @@ final class Events {
     }
 
     void nodesAre(List<Peer> peers) {
+        deliver(() -> compareNodes(peers));
+    }
+
+    /// If a delivery dies halfway, all its clients are disconnected, and read the schema anew.
+    private void deliver(Runnable delivery) {
+        boolean isDelivered = false;
+        try {
+            delivery.run();
+            isDelivered = true;
+        } finally {
+            if (!isDelivered) listeners.keySet().forEach(CqlSession::disconnect);
+        }
+    }
+
+    private void compareNodes(List<Peer> peers) {
         Map<Peer.Address, Boolean> before = alive;
         alive = new LinkedHashMap<>();
         for (Peer peer : peers) alive.put(peer.client(), peer.node().isAlive());
@@ -67,6 +82,10 @@ final class Events {
     }
 
     void schemaIs(Schema next) {
+        deliver(() -> compareSchema(next));
+    }
+
+    private void compareSchema(Schema next) {
         Schema before = schema;
         schema = next;
         if (listeners.isEmpty() || before.equals(next)) return;

@@ -37,8 +37,8 @@ import java.util.stream.IntStream;
 ///
 /// Invariant: it fails with a refusal only if the unit has changed nothing.
 record LongCall(GatewayNode node, DatabaseTable table, TableId id, User user, Batch batch) {
-    /// No replica lets a request wait longer.
-    private static final Duration DEADLINE = Duration.ofMinutes(1);
+    /// Many times what the default limits take. After it, the outcome of a write is unknown.
+    private static final Duration DEADLINE = Duration.ofMinutes(3);
 
     private static final int UPLOAD_PART_BYTES = 2 << 20;
 

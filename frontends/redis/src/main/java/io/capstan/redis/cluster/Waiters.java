@@ -2,6 +2,7 @@ package io.capstan.redis.cluster;
 
 import io.capstan.core.Bytes;
 import io.capstan.redis.store.Event;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -66,6 +67,18 @@ public final class Waiters implements EventFollower.Listener {
                                 .takeWhile(other -> !other.equals(newcomer))
                                 .filter(Waiter::isBlocked)
                                 .limit(1));
+    }
+
+    /// For each of these keys, the first client that is blocked to pop from it.
+    public List<Waiter> firstFor(List<Bytes> keys) {
+        List<Waiter> first = new ArrayList<>(0);
+        for (Bytes key : keys)
+            for (Kind kind : List.of(Kind.LIST, Kind.SORTED_SET)) {
+                Set<Waiter> queue = queues.get(new Wanted(key, kind));
+                if (queue != null)
+                    queue.stream().filter(Waiter::isBlocked).findFirst().ifPresent(first::add);
+            }
+        return first;
     }
 
     /// `hadTurn`: it was woken, and has not found its keys empty since.

@@ -118,6 +118,7 @@ public final class DatabaseProgram implements ShardProgram {
         Upkeep upkeep = new Upkeep(database);
         List<Answer> answers = new ArrayList<>(batch.units().size());
         long replyBytes = 0;
+        int batchSteps = batch.limits() == null ? BATCH_STEPS : batch.limits().steps() / 2;
         try {
             for (Unit unit : batch.units()) {
                 Answer answer =
@@ -127,7 +128,7 @@ public final class DatabaseProgram implements ShardProgram {
                 answers.add(answer);
                 if (answer instanceof Answer.Replies(List<Bytes> replies))
                     for (Bytes reply : replies) replyBytes += reply.length();
-                if (replyBytes > BATCH_REPLY_BYTES || rows.hasUsed(BATCH_STEPS, BATCH_BYTES)) break;
+                if (replyBytes > BATCH_REPLY_BYTES || rows.hasUsed(batchSteps, BATCH_BYTES)) break;
             }
             if (database.mayWrite() && !upkeep.writeCommands()) return withoutRoom(batch, rows);
         } catch (Database.NeedsCommand _) {

@@ -100,7 +100,8 @@ final class BlockedCommand implements Waiters.Waiter {
 
     @Override
     public void lookAgain(Runnable then) {
-        afterNextAttempt.add(then);
+        if (isOver) loop.execute(then);
+        else afterNextAttempt.add(then);
         loop.execute(this::proceed);
     }
 

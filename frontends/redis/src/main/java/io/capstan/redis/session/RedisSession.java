@@ -172,7 +172,7 @@ final class RedisSession implements GatewaySession {
         else if (local != null) whenDone(local.run(client, first.words), this::finish);
         else if (command.is(Command.Flag.BLOCKS))
             whenDone(new BlockedCommand(client, command, first.words).run(), this::finish);
-        else whenDone(client.database.batcher().submit(submission()), this::finishAll);
+        else whenDone(submit(), this::finishAll);
     }
 
     private Command check(Pending request) {
@@ -204,7 +204,8 @@ final class RedisSession implements GatewaySession {
     }
 
     /// The first command, and those after it that can go with it.
-    private Submission submission() {
+    private Promise<List<Answer>> submit() {
+        WaitersFirst waiters = new WaitersFirst(client);
         List<Unit> units = new ArrayList<>();
         boolean writes = false;
         int freeingUnits = 0;
@@ -216,15 +217,17 @@ final class RedisSession implements GatewaySession {
                             || bytes > Submission.MAX_BYTES
                             || !mayFollow(each))) break;
             Command command = Objects.requireNonNull(each.command);
+            if (!waiters.mayFollow(command, each.words)) break;
+            waiters.note(command, each.words);
             writes |= command.is(Command.Flag.WRITES);
             if (freeingUnits == units.size() && command.freesSpace()) freeingUnits++;
             units.add(Unit.of(each.words, client.isResp3));
         }
-        return new Submission(
-                client.user(),
-                writes ? Database.Mode.COMMAND : client.readMode(),
-                freeingUnits,
-                units);
+        Database.Mode mode = writes ? Database.Mode.COMMAND : client.readMode();
+        return waiters.after(
+                client.database
+                        .batcher()
+                        .submit(new Submission(client.user(), mode, freeingUnits, units)));
     }
 
     private boolean mayFollow(Pending request) {

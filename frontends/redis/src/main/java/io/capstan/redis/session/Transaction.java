@@ -174,12 +174,14 @@ final class Transaction {
 
     private Promise<Answer> runAtShard() {
         List<List<Bytes>> commands = new ArrayList<>();
+        WaitersFirst waiters = new WaitersFirst(client);
         boolean writes = false;
         boolean freesSpace = true;
         for (Queued each : queued) {
             if (client.shared.local(each.command) != null) continue;
             client.authorize(each.command, each.words);
             commands.add(each.words);
+            waiters.note(each.command, each.words);
             writes |= each.command.is(Command.Flag.WRITES);
             freesSpace &= each.command.freesSpace();
         }
@@ -192,9 +194,10 @@ final class Transaction {
                         ? Database.Mode.COMMAND
                         : watches.isEmpty() ? client.readMode() : Database.Mode.QUERY;
         Unit unit = new Unit(Call.Origin.TRANSACTION, client.isResp3, commands, watches);
-        return client.database
-                .batcher()
-                .submit(Submission.of(client.user(), mode, freesSpace, unit))
+        return waiters.after(
+                        client.database
+                                .batcher()
+                                .submit(Submission.of(client.user(), mode, freesSpace, unit)))
                 .map(List::getFirst);
     }
 

@@ -15,7 +15,7 @@ import io.capstan.core.wire.WireWriter;
 /// @param isFull whether the table has no space left, so that a script must begin by freeing some
 public record Limits(int steps, long memoryBytes, boolean isLong, boolean isFull) {
     /// What a call may use on the event loop. Beyond that, its unit is sent again in a long call.
-    private static final int SHORT_STEPS = 32_768;
+    private static final int SHORT_STEPS = 16_384;
 
     private static final long SHORT_MEMORY_BYTES = 16 << 20;
     private static final long MAX_DERIVED_MEMORY_BYTES = 1 << 30;

@@ -99,4 +99,12 @@ class BacklogTest {
                         "cmdstat_set:calls=2,")
                 .containsPattern("used_memory:[1-9]");
     }
+
+    @Test
+    void aWaiterPopsBeforeThePushersNextCommand() {
+        redis.connect(1).send("blmove q working left left 0");
+        redis.pass(500);
+        assertThat(redis.connect(1).run("rpush q a", "lpop q", "llen working"))
+                .isEqualTo("1 | nil | 1");
+    }
 }
