@@ -3,6 +3,10 @@ package io.capstan.cli.upgrade;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.saga.wire.SagaRows;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.TableId;
+import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.schema.AccessList;
@@ -37,6 +41,12 @@ final class Corrections {
                             "a commit fails after functions have written for rows that no cursor has fetched",
                             Corrections::hasVolatileRoutines),
                     new Correction(
+                            "a deferred key is checked before later deferred triggers; lo_get fails after its own statement's write",
+                            Corrections::hasTables),
+                    new Correction(
+                            "a connection ends with 57P01 once another database takes its database's name",
+                            _ -> true),
+                    new Correction(
                             "statistics, triggers and policies need USAGE of their table's schema",
                             catalog -> catalog.schemas().size() > 1),
                     new Correction(
@@ -44,6 +54,33 @@ final class Corrections {
                                     + EarlierRules.SETTING
                                     + " after the upgrade",
                             catalog -> !EarlierRules.areOn(catalog)));
+
+    private record OfTables(String text, Predicate<TableEntry> concerns) {}
+
+    private static final List<OfTables> OF_TABLES =
+            List.of(
+                    new OfTables(
+                            "a saga's step is denied if it uses an answer that was too large to keep",
+                            table -> table.name().equals(SagaRows.TABLE)),
+                    new OfTables(
+                            "a node without the key file refuses new sagas while others encrypt",
+                            table -> table.name().equals(SagaRows.TABLE)),
+                    new OfTables(
+                            "dropping a table waits for its commits; a native commit fails after a lost lock on an absent key",
+                            table ->
+                                    !table.id().equals(TableId.SYSTEM)
+                                            && table.policy().has(Trait.TRANSACTIONS)),
+                    new OfTables(
+                            "a write to a quorum table takes one sync longer",
+                            table ->
+                                    table.policy().has(Trait.REQUEST_QUORUMS)
+                                            && !isOf(table, GatewayKind.CQL)),
+                    new OfTables(
+                            "CQL's deletions count toward the limit of their row for gc_grace_seconds; a logged batch needs a common data centre",
+                            table -> isOf(table, GatewayKind.CQL)),
+                    new OfTables(
+                            "a long script holds its Redis database for seconds; rate limits count each command",
+                            table -> isOf(table, GatewayKind.REDIS)));
 
     private Corrections() {}
 
@@ -73,8 +110,9 @@ final class Corrections {
             if (!names.isEmpty())
                 lines.add("  " + correction.text + " (in " + String.join(", ", names) + ")");
         }
-        if (client.tables().stream().anyMatch(table -> table.name().equals(SagaRows.TABLE)))
-            lines.add("  a saga's step is denied if it uses an answer that was too large to keep");
+        List<TableEntry> tables = client.tables();
+        for (OfTables correction : OF_TABLES)
+            if (tables.stream().anyMatch(correction.concerns)) lines.add("  " + correction.text);
         if (catalogs.values().stream()
                         .anyMatch(catalog ->
                                 catalog.objects(AccessList.class).stream()
@@ -92,5 +130,9 @@ final class Corrections {
 
     private static boolean hasTables(SqlCatalog catalog) {
         return !catalog.tables().isEmpty();
+    }
+
+    private static boolean isOf(TableEntry table, GatewayKind gateway) {
+        return table.gateway().filter(gateway.word()::equalsIgnoreCase).isPresent();
     }
 }
