@@ -2,6 +2,7 @@ package io.capstan.server.port.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvBatch;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +31,8 @@ import org.rocksdb.Slice;
 /// Even a small range makes RocksDB rewrite whole files and all that they overlap. So ranges gather
 /// until they are worth it.
 ///
-/// Its own thread compacts one range at a time. Ranges that are left when the store closes are left
-/// to RocksDB.
+/// Its own thread compacts one range at a time. Ranges that are left when the store closes wait in
+/// the [GatheredRangesFile].
 final class DeletedRangeCompactor implements AutoCloseable {
     /// Smaller ranges are left to RocksDB: there are many, and they contain little.
     static final long MIN_BYTES = 1 << 20;
@@ -62,6 +63,7 @@ final class DeletedRangeCompactor implements AutoCloseable {
     private final Map<Bytes, Gathered> gathered = new TreeMap<>();
 
     private final RocksDB db;
+    private final GatheredRangesFile file;
     private final AtomicInteger waiting = new AtomicInteger();
     private final CompactRangeOptions options =
             new CompactRangeOptions().setExclusiveManualCompaction(false);
@@ -72,6 +74,10 @@ final class DeletedRangeCompactor implements AutoCloseable {
 
     DeletedRangeCompactor(RocksDB db) {
         this.db = db;
+        file = new GatheredRangesFile(Path.of(db.getName()));
+        for (KvBatch.Change.DeleteRange range : file.read())
+            gathered.put(range.from(), new Gathered(range, sizeOf(range)));
+        if (!gathered.isEmpty()) thread.execute(this::compactIfWorthwhile);
     }
 
     /// Call this for every batch that was written.
@@ -99,11 +105,18 @@ final class DeletedRangeCompactor implements AutoCloseable {
                 range.from(),
                 new Gathered(range, bytes),
                 BinaryOperator.maxBy(Comparator.comparingLong(Gathered::bytes)));
+        file.write(gathered.values().stream().map(Gathered::range).toList());
+        compactIfWorthwhile();
+    }
+
+    private void compactIfWorthwhile() {
         if (gathered.values().stream().mapToLong(Gathered::bytes).sum() < worthwhileBytes()) return;
         awaitOpenSnapshots();
         for (Gathered each : gathered.values())
             if (sizeOf(each.range) >= MIN_BYTES) compact(each.range);
+        if (closing.getCount() == 0) return;
         gathered.clear();
+        file.write(List.of());
     }
 
     /// For an older snapshot RocksDB would keep the rows, in the same files as their deletion. That

@@ -262,7 +262,9 @@ class RocksStoreTest {
     }
 
     @Test
-    void smallRangesOfALargeStoreAreCompactedTogether() throws InterruptedException, IOException {
+    void smallRangesOfALargeStoreAreCompactedTogetherAlsoAfterARestart()
+            throws InterruptedException, IOException {
+        long before;
         Bytes value = randomBytes(new Randomness(1), 1200 << 10);
         try (RocksStore store = new RocksStore(folder, gathered)) {
             KvBatch rows = new KvBatch();
@@ -270,12 +272,15 @@ class RocksStoreTest {
             store.write(rows);
             store.flush(1);
             assertThat(gathered.next()).isEqualTo("flushed 1");
-            long before = tableBytes();
-
+            before = tableBytes();
             deleteRangeOf(10, store);
             deleteRangeOf(10, store);
             assertThat(tableBytes()).isEqualTo(before);
 
+            store.flush(2);
+            assertThat(gathered.next()).isEqualTo("flushed 2");
+        }
+        try (RocksStore store = new RocksStore(folder, gathered)) {
             deleteRangeOf(20, store);
             assertThat(store.estimatedBytes(Bytes.ofLong(0), Bytes.ofLong(60)))
                     .isLessThan(before - (2 << 20));
