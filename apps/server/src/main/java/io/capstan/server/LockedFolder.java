@@ -141,4 +141,9 @@ public final class LockedFolder implements StoppedFolder, AutoCloseable {
             of(ticket).complete(true);
         }
     }
+
+    @Override
+    public boolean isCopy() {
+        return folder.isCopy();
+    }
 }

@@ -4,6 +4,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.host.QuorumNeeds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -78,7 +79,12 @@ public final class ClusterHealth {
         SortedSet<NodeId> working = largestConnected(candidates, new TreeSet<>());
         for (NodeId node : candidates)
             if (!working.contains(node)) problems.put(node, disconnected(node, working));
-        return new ShardHealth(shard, policy, working, problems);
+        QuorumNeeds needs =
+                reports.values().stream()
+                        .flatMap(report -> replicas(report, shard))
+                        .map(NodeReport.ReplicaReport::needs)
+                        .reduce(QuorumNeeds.NONE, QuorumNeeds::and);
+        return new ShardHealth(shard, policy, needs, working, problems);
     }
 
     // ---- one replica ------------------------------------------------------------------------

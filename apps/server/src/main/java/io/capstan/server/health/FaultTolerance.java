@@ -81,6 +81,7 @@ public record FaultTolerance(ClusterHealth health, ShardHealth weakest) {
                 weakest.working(),
                 weakest.shard().configuration().voters().size(),
                 weakest.needed(),
-                missing);
+                (weakest.needs().regions().isEmpty() ? "" : " and a majority in each region")
+                        + missing);
     }
 }

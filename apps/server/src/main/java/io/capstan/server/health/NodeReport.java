@@ -7,6 +7,7 @@ import static io.capstan.json.JsonFields.text;
 import static io.capstan.json.JsonFields.texts;
 
 import io.capstan.kernel.actor.ReplicaRole;
+import io.capstan.node.host.QuorumNeeds;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,8 @@ public record NodeReport(
             String leader,
             String failure,
             Map<String, Long> lags,
-            boolean leaderless) {
+            boolean leaderless,
+            QuorumNeeds needs) {
         /// Whether it only stores writes for other replicas, and has no rows.
         public boolean isSpare() {
             return role.isSpare();
@@ -138,7 +140,15 @@ public record NodeReport(
                 text(fields, "leader"),
                 text(fields, "failure"),
                 lags(fields),
-                Boolean.parseBoolean(text(fields, "leaderless")));
+                Boolean.parseBoolean(text(fields, "leaderless")),
+                needs(fields));
+    }
+
+    private static QuorumNeeds needs(Map<String, Object> replica) {
+        Map<String, String> regions = new TreeMap<>();
+        for (Map<String, Object> each : objects(replica, "regions"))
+            regions.put(text(each, "node"), text(each, "region"));
+        return new QuorumNeeds((int) number(replica, "needs"), regions);
     }
 
     private static Map<String, Long> lags(Map<String, Object> replica) {

@@ -6,10 +6,12 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.locality.LocalMajority;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.Protocols;
+import io.capstan.node.host.QuorumNeeds;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,6 +28,7 @@ import java.util.TreeSet;
 public record ShardHealth(
         ShardDescriptor shard,
         Optional<TablePolicy> policy,
+        QuorumNeeds needs,
         SortedSet<NodeId> keepingUp,
         SortedMap<NodeId, String> problems) {
     public ShardHealth {
@@ -82,7 +85,8 @@ public record ShardHealth(
             return Protocols.REGISTRY.serves(
                     policy.orElse(TablePolicy.DEFAULT), shard, working::contains);
         Guarantees all = guarantees().orElseThrow();
-        return suffices(all, members.voters(), working)
+        return regionWithoutMajority(working).isEmpty()
+                && suffices(all, members.voters(), working)
                 && (!members.isJoint() || suffices(all, members.outgoing(), working));
     }
 
@@ -94,7 +98,20 @@ public record ShardHealth(
     private long needed(Guarantees all, SortedSet<ReplicaId> voters, SortedSet<NodeId> working) {
         int mayBeDown = Math.min(all.writeFaultTolerance(), all.readFaultTolerance());
         long spares = count(shard.configuration().spares(), working);
-        return Math.max(voters.size() - mayBeDown, all.writeQuorum() - spares);
+        return Math.max(
+                Math.min(voters.size(), needs.replicas()),
+                Math.max(voters.size() - mayBeDown, all.writeQuorum() - spares));
+    }
+
+    /// A region whose `local_majority` is not among these nodes. The clients of one that is down as
+    /// a whole have gone elsewhere.
+    Optional<String> regionWithoutMajority(SortedSet<NodeId> working) {
+        return needs.localMajorities(shard).stream()
+                .filter(local ->
+                        keepingUp.stream().anyMatch(local::includes)
+                                && !local.isMetByNodes(working::contains))
+                .map(LocalMajority::region)
+                .findFirst();
     }
 
     private long count(SortedSet<ReplicaId> replicas, SortedSet<NodeId> working) {

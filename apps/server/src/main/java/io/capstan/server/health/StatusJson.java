@@ -4,8 +4,10 @@ import io.capstan.json.JsonObject;
 import io.capstan.json.JsonOutput;
 import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.node.host.NodeStatus;
+import io.capstan.node.host.QuorumNeeds;
 import io.capstan.node.keys.Accusation;
 import io.capstan.node.overload.OverloadStatus;
+import java.util.List;
 import java.util.Locale;
 
 /// A node's status as one line of JSON.
@@ -81,23 +83,35 @@ public final class StatusJson {
 
     private static JsonObject replica(NodeStatus.ReplicaStatus replica) {
         ActorStatus status = replica.status();
-        return new JsonObject()
-                .put("shard", replica.address().shard().value())
-                .put("table", replica.descriptor().table().value())
-                .put("replica", replica.address().replica().value())
-                .put("epoch", replica.descriptor().epoch())
-                .put("voters", replica.descriptor().configuration().voters().size())
-                .put("leaderless", replica.isLeaderless())
-                .put("role", status.label())
-                .put("term", status.term())
-                .put("commit", status.commit())
-                .put("applied", status.applied())
-                .put("last", status.last())
-                .put("leader", status.leader().toString())
-                .put("detail", status.detail())
-                .put("holds", new JsonObject().putAll(status.holds().counts()))
-                .put("failure", replica.failure())
-                .putEach("progress", status.peers(), StatusJson::progress);
+        JsonObject out =
+                new JsonObject()
+                        .put("shard", replica.address().shard().value())
+                        .put("table", replica.descriptor().table().value())
+                        .put("replica", replica.address().replica().value())
+                        .put("epoch", replica.descriptor().epoch())
+                        .put("voters", replica.descriptor().configuration().voters().size())
+                        .put("leaderless", replica.isLeaderless())
+                        .put("role", status.label())
+                        .put("term", status.term())
+                        .put("commit", status.commit())
+                        .put("applied", status.applied())
+                        .put("last", status.last())
+                        .put("leader", status.leader().toString())
+                        .put("detail", status.detail())
+                        .put("holds", new JsonObject().putAll(status.holds().counts()))
+                        .put("failure", replica.failure())
+                        .putEach("progress", status.peers(), StatusJson::progress);
+        QuorumNeeds needs = replica.needs();
+        return needs.equals(QuorumNeeds.NONE)
+                ? out
+                : out.put("needs", needs.replicas())
+                        .putEach(
+                                "regions",
+                                List.copyOf(needs.regions().entrySet()),
+                                each ->
+                                        new JsonObject()
+                                                .put("node", each.getKey())
+                                                .put("region", each.getValue()));
     }
 
     private static JsonObject progress(ActorStatus.PeerProgress peer) {

@@ -28,7 +28,14 @@ public final class StopSafety {
             if (replica.descriptor().configuration().isLearner(replica.address().replica()))
                 continue;
             ShardHealth shard = health.of(replica.descriptor(), replica.policy());
-            if (!shard.servesWithout(status.id())) lost.add(describeLoss(health, shard));
+            if (!shard.servesWithout(status.id()))
+                lost.add(
+                        describeLoss(health, shard)
+                                + shard.regionWithoutMajority(
+                                                ClusterHealth.without(
+                                                        shard.keepingUp(), status.id()))
+                                        .map(region -> " (local_majority of region=" + region + ")")
+                                        .orElse(""));
         }
         return lost;
     }

@@ -12,6 +12,7 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.ReplicaRole;
+import io.capstan.node.host.QuorumNeeds;
 import io.capstan.server.health.NodeReport.PeerReport;
 import io.capstan.server.health.NodeReport.ReplicaReport;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ class ClusterHealthTest {
     }
 
     private static ReplicaReport replica(ReplicaRole role, Map<String, Long> lags) {
-        return new ReplicaReport(2, 2, 3, role, 1, 7, "n1", "", lags, false);
+        return new ReplicaReport(2, 2, 3, role, 1, 7, "n1", "", lags, false, QuorumNeeds.NONE);
     }
 
     /// The report of a node that hears all others but `unheard`.

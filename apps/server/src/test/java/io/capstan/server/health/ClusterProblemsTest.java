@@ -19,6 +19,7 @@ import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.ReplicaRole;
 import io.capstan.node.catalog.BootstrapRows;
+import io.capstan.node.host.QuorumNeeds;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.server.health.NodeReport.LostReport;
 import io.capstan.server.health.NodeReport.PeerReport;
@@ -42,7 +43,8 @@ class ClusterProblemsTest {
                     .toList();
 
     private static ReplicaReport replica(ReplicaRole role, String failure) {
-        return new ReplicaReport(2, 2, 3, role, 1, 7, "n1", failure, Map.of(), false);
+        return new ReplicaReport(
+                2, 2, 3, role, 1, 7, "n1", failure, Map.of(), false, QuorumNeeds.NONE);
     }
 
     private static ClusterReport.Node node(
@@ -127,7 +129,19 @@ class ClusterProblemsTest {
 
     @Test
     void aSystemGroupThatHasNotGrownYetLimitsWhatTheClusterSurvives() {
-        var voter = new ReplicaReport(1, 1, 1, ReplicaRole.LEADER, 1, 7, "n1", "", Map.of(), false);
+        var voter =
+                new ReplicaReport(
+                        1,
+                        1,
+                        1,
+                        ReplicaRole.LEADER,
+                        1,
+                        7,
+                        "n1",
+                        "",
+                        Map.of(),
+                        false,
+                        QuorumNeeds.NONE);
         ClusterReport report =
                 new ClusterReport(
                         "k1",
@@ -212,7 +226,18 @@ class ClusterProblemsTest {
     @Test
     void aLeaderlessShardThatCatchesUpIsNotSaidToLackALeader() {
         ReplicaReport catchingUp =
-                new ReplicaReport(2, 2, 3, ReplicaRole.LEARNER, 1, 7, "", "", Map.of(), true);
+                new ReplicaReport(
+                        2,
+                        2,
+                        3,
+                        ReplicaRole.LEARNER,
+                        1,
+                        7,
+                        "",
+                        "",
+                        Map.of(),
+                        true,
+                        QuorumNeeds.NONE);
         ClusterReport report =
                 new ClusterReport("k1", List.of(node("n1", List.of(catchingUp), List.of())));
         assertThat(report.leaderName(2)).isEqualTo("-");

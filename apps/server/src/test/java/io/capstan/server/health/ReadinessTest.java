@@ -22,6 +22,7 @@ import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.PeerStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
+import io.capstan.node.host.QuorumNeeds;
 import io.capstan.node.host.VersionStatus;
 import io.capstan.node.link.LinkFault;
 import io.capstan.node.overload.OverloadStatus;
@@ -167,7 +168,8 @@ class ReadinessTest {
                         learner.descriptor(),
                         learner.status(),
                         "",
-                        Optional.of(quorum));
+                        Optional.of(quorum),
+                        QuorumNeeds.NONE);
 
         assertThat(learner.lacksLeader()).isTrue();
         assertThat(catchingUp.lacksLeader()).isFalse();
@@ -222,5 +224,34 @@ class ReadinessTest {
                 .singleElement()
                 .asString()
                 .contains("too few replicas");
+    }
+
+    @Test
+    void aStopIsUnsafeIfARegionOrAChangeOfQuorumsNeedsTheNode() {
+        assertThat(lossesWith(new QuorumNeeds(2, Map.of("n1", "eu", "n2", "eu", "n3", "eu"))))
+                .isEmpty();
+        assertThat(lossesWith(new QuorumNeeds(0, Map.of("n1", "eu", "n2", "eu"))))
+                .singleElement()
+                .asString()
+                .contains("region=eu");
+        assertThat(lossesWith(new QuorumNeeds(3, Map.of()))).hasSize(1);
+    }
+
+    private static List<String> lossesWith(QuorumNeeds needs) {
+        ReplicaStatus member = replica(3, ReplicaRole.QUORUM_MEMBER, NodeId.NONE, "");
+        TablePolicy quorum =
+                PolicyOptions.parse(
+                                new TreeMap<>(Map.of("replication", "quorum", "conflict", "lww")))
+                        .orElseThrow();
+        return StopSafety.shardsLosingMajority(
+                healthy(
+                        new ReplicaStatus(
+                                member.address(),
+                                member.descriptor(),
+                                member.status(),
+                                "",
+                                Optional.of(quorum),
+                                needs)),
+                List.of());
     }
 }

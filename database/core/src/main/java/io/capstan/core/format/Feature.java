@@ -260,6 +260,14 @@ public enum Feature {
     /// Drafts of SQL databases with several keyspaces. An older node would not remove them all.
     DATABASE_TEMPLATES(15),
 
+    /// The part that closes a shard before its table is dropped, and the expiries in the notes of
+    /// applied requests. An older node would ignore both.
+    PREPARED_DROPS(15),
+
+    /// The read by which a commit requires its lock on an absent key. An older node would call it a
+    /// conflict.
+    ABSENT_KEY_LOCKS(15),
+
     /// A replica whose state is damaged asks its peers for theirs. An older node would not answer.
     STATE_FETCHES(15);
 

@@ -24,6 +24,7 @@ import io.capstan.core.trace.TraceContext;
 import io.capstan.kernel.time.CurrentTime;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /// Creates and numbers the node's own requests to the system table, and to shards about their
 /// members, as one client session that begins with the node.
@@ -100,6 +101,21 @@ public final class SystemTableRequests {
     /// Sends a step of a job to a shard.
     public Request toShard(CurrentTime now, ShardDescriptor shard, Operation operation) {
         return toShard(tag(now), shard, operation);
+    }
+
+    /// For an operation that carries its own tag.
+    public Request toShard(
+            CurrentTime now,
+            long patienceMillis,
+            ShardDescriptor shard,
+            Function<RequestTag, Operation> operation) {
+        RequestTag tag = tag(now, patienceMillis);
+        return toShard(tag, shard, operation.apply(tag));
+    }
+
+    /// Whether calls that can wait leave enough room for the others.
+    public boolean hasSpareRoom() {
+        return pending.size() < MAX_PENDING / 2;
     }
 
     private Request toShard(RequestTag tag, ShardDescriptor shard, Operation operation) {

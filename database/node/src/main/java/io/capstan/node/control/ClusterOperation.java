@@ -33,13 +33,11 @@ sealed interface ClusterOperation
     /// it only has to be worked out again.
     Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual);
 
-    /// Whether applying it again could undo what others have done since ([AppliedRequest]). What
-    /// only adds a table or a job cannot.
-    default boolean overwrites() {
-        return switch (this) {
-            case TableCreation _, JobCreation _, JobStart _, VersionRaise _ -> false;
-            default -> !mutations().isEmpty();
-        };
+    /// Whether its answer has an id that a second run would choose anew.
+    default boolean takesNewId() {
+        return this instanceof TableCreation
+                || this instanceof JobCreation
+                || this instanceof JobStart;
     }
 
     /// The answer instead of the row, once the conditions have held.

@@ -33,6 +33,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.actor.Timer;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
@@ -60,8 +61,8 @@ import java.util.function.Supplier;
 ///
 /// A repeated request to the same node gets the outcome of the first one. At another node it finds
 /// that the table exists already, or is gone, and is refused like any second request. A job that is
-/// requested again while it runs is the same job. An operation that overwrites something takes
-/// effect once, however many nodes get the request ([AppliedRequest]).
+/// requested again while it runs is the same job. An operation takes effect once, however many
+/// nodes get the request ([AppliedRequest]).
 public final class ClusterOperations implements CatalogActor {
     /// The most operations in progress; a further one is refused with `CAP-1103`.
     static final int MAX_PENDING = 64;
@@ -79,6 +80,11 @@ public final class ClusterOperations implements CatalogActor {
             List<Mutation> written,
             int attempts) {}
 
+    private record PendingDrop(PendingOperation entry, DropPreparation preparation) {}
+
+    private static final Timer DROPS = new Timer("drops");
+
+    private final SortedMap<RequestId, PendingDrop> drops = new TreeMap<>();
     private final Catalog catalog;
     private final SystemTableRequests calls;
 
@@ -127,7 +133,11 @@ public final class ClusterOperations implements CatalogActor {
             AdminOperation.ClusterAdminOperation requested,
             int tries,
             Outbox<NoMessage> out) {
-        Optional<Outcome> answer = immediateAnswer(requested, tries);
+        var applied = new AppliedRequest(catalog, tag);
+        Optional<Outcome> answer =
+                isDrop(requested) && applied.isNoted()
+                        ? Optional.of(doneAlready(List.of()))
+                        : immediateAnswer(requested, tries, applied.hasRoom(now.hybrid()));
         if (answer.isPresent()) {
             finish(tag.id(), answer.get(), out);
             return;
@@ -177,21 +187,71 @@ public final class ClusterOperations implements CatalogActor {
             finish(tag.id(), tooLarge.get(), out);
             return;
         }
-        List<Condition> conditions = new ArrayList<>(operation.conditions());
-        List<Mutation> mutations = new ArrayList<>(operation.mutations());
-        if (operation.overwrites())
-            new AppliedRequest(catalog, tag.id()).guard(conditions, mutations);
-        Request call =
-                operation.overwrites()
-                        ? calls.changeBefore(tag.expiry(), now, conditions, mutations)
-                        : calls.change(now, conditions, mutations);
-        pending.put(call.id(), new PendingOperation(tag, requested, operation, mutations, tries));
+        var entry = new PendingOperation(tag, requested, operation, List.of(), tries);
+        if (operation.takesNewId() && !operation.mutations().isEmpty() && applied.isNoted())
+            finish(
+                    tag.id(),
+                    new Outcome.Unknown(
+                            "an earlier attempt of this request has taken effect; look at the tables and jobs"),
+                    out);
+        else if (operation instanceof TableRemoval removal
+                && DropPreparation.isNeeded(catalog, removal.table())) {
+            drops.putIfAbsent(
+                    tag.id(),
+                    new PendingDrop(
+                            entry,
+                            new DropPreparation(
+                                    catalog,
+                                    calls,
+                                    node -> liveness.apply(node) != Liveness.DEAD,
+                                    removal.table(),
+                                    tag.id(),
+                                    now.hybrid())));
+            advanceDrops(now, out);
+        } else send(now, entry, tag.expiry(), out);
+    }
+
+    private static boolean isDrop(AdminOperation requested) {
+        return requested instanceof AdminOperation.DropTable
+                || requested instanceof AdminOperation.DropTableWithId;
+    }
+
+    private void send(
+            CurrentTime now, PendingOperation entry, HybridTime expiry, Outbox<NoMessage> out) {
+        List<Condition> conditions = new ArrayList<>(entry.operation.conditions());
+        List<Mutation> mutations = new ArrayList<>(entry.operation.mutations());
+        if (!mutations.isEmpty() && !(entry.operation instanceof VersionRaise))
+            new AppliedRequest(catalog, entry.tag).guard(now.hybrid(), conditions, mutations);
+        Request call = calls.changeBefore(expiry, now, conditions, mutations);
+        pending.put(
+                call.id(),
+                new PendingOperation(
+                        entry.tag, entry.requested, entry.operation, mutations, entry.attempts));
         out.call(call);
+    }
+
+    @Override
+    public void timerFired(CurrentTime now, Outbox<NoMessage> out) {
+        advanceDrops(now, out);
+    }
+
+    private void advanceDrops(CurrentTime now, Outbox<NoMessage> out) {
+        for (PendingDrop drop : List.copyOf(drops.values())) {
+            RequestTag tag = drop.entry.tag;
+            if (drop.preparation.isOverdue(now.hybrid())) {
+                drops.remove(tag.id());
+                finish(tag.id(), drop.preparation.refusal(), out);
+            } else if (drop.preparation.advance(now, out::call) && calls.hasRoom()) {
+                drops.remove(tag.id());
+                send(now, drop.entry, HybridTime.min(tag.expiry(), drop.preparation.expiry()), out);
+            }
+        }
+        if (!drops.isEmpty()) out.schedule(DROPS, DropPreparation.PAUSE);
     }
 
     /// The answer that needs no change; empty if there is something to do.
     private Optional<Outcome> immediateAnswer(
-            AdminOperation.ClusterAdminOperation requested, int tries) {
+            AdminOperation.ClusterAdminOperation requested, int tries, boolean canBeNoted) {
         if (catalog.version() == 0) return Optional.of(catalogNotLoaded());
         Optional<? extends Outcome> atOnce =
                 switch (requested) {
@@ -240,8 +300,10 @@ public final class ClusterOperations implements CatalogActor {
                                     : Optional.empty();
                 };
         if (atOnce.isPresent()) return Optional.of(atOnce.get());
-        if (pending.size() < MAX_PENDING && calls.hasRoom() && tries <= MAX_ATTEMPTS)
-            return Optional.empty();
+        if (canBeNoted
+                && pending.size() + drops.size() < MAX_PENDING
+                && calls.hasRoom()
+                && tries <= MAX_ATTEMPTS) return Optional.empty();
         return Optional.of(
                 new Outcome.Refused(
                         ErrorCode.OVERLOADED,
@@ -296,12 +358,15 @@ public final class ClusterOperations implements CatalogActor {
         if (!same.get().nodeLost() && !alive.test(work.node())) return Optional.empty();
         Bytes value = JobEntryCodec.INSTANCE.encode(same.get());
         Row row = new Row(CatalogKeys.job(same.get().id()), value, HybridTime.ZERO);
-        return Optional.of(
-                new Outcome.Done(
-                        new Result.Rows(List.of(row), Bytes.EMPTY),
-                        ShardId.SYSTEM,
-                        ReadPosition.atIndex(catalog.version(), HybridTime.ZERO),
-                        HybridTime.ZERO));
+        return Optional.of(doneAlready(List.of(row)));
+    }
+
+    private Outcome doneAlready(List<Row> rows) {
+        return new Outcome.Done(
+                new Result.Rows(rows, Bytes.EMPTY),
+                ShardId.SYSTEM,
+                ReadPosition.atIndex(catalog.version(), HybridTime.ZERO),
+                HybridTime.ZERO);
     }
 
     /// The nodes that are not considered dead. Others are added only to reach the number of
@@ -328,7 +393,11 @@ public final class ClusterOperations implements CatalogActor {
     public void answered(CurrentTime now, RequestId call, Outcome outcome, Outbox<NoMessage> out) {
         PendingOperation entry = pending.remove(call);
         calls.answered(call);
-        if (entry == null) return;
+        if (entry == null) {
+            drops.values().forEach(drop -> drop.preparation.answered(call, outcome, now.hybrid()));
+            advanceDrops(now, out);
+            return;
+        }
         if (!(outcome instanceof Outcome.Done done)) {
             finish(entry.tag.id(), outcome, out);
         } else if (done.result() instanceof Result.ConditionFailed failed) {

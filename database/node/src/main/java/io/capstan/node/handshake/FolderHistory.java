@@ -52,7 +52,7 @@ public final class FolderHistory {
     /// If the folder lacks something that `former` has written, gives up its replicas and begins a
     /// new history after that process. Returns whether it did.
     boolean giveUpIfOlderThan(KnownProcess former, long nowNanos) {
-        if (history.includes(former)) return false;
+        if (!isOlderThan(former)) return false;
         StartHistory.Start start = history.latest();
         long incarnation = Math.max(start.incarnation(), former.incarnation()) + 1;
         outdatedReplicas.addAll();
@@ -85,5 +85,9 @@ public final class FolderHistory {
     void synced() {
         file.synced();
         if (file.isDurable()) durableHistory = history;
+    }
+
+    boolean isOlderThan(KnownProcess former) {
+        return !history.includes(former);
     }
 }

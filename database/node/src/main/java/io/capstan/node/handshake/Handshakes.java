@@ -2,6 +2,7 @@ package io.capstan.node.handshake;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -60,6 +61,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
     private final SortedSet<NodeId> toAskSoon = new TreeSet<>();
     private Optional<String> duplicateAddress = Optional.empty();
     private boolean enabled;
+    private boolean lacksOnlyCopy;
     private long nowNanos;
     private long nextRoundNanos = Long.MAX_VALUE;
     private long readyAtNanos = Long.MAX_VALUE;
@@ -254,9 +256,25 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
                 if (own.yieldsTo(other)) duplicateAddress = Optional.of(other.address());
             }
             case HandshakeVerdict.Outdated(KnownProcess former) -> {
-                if (folder.giveUpIfOlderThan(former, nowNanos)) node.folderIsOutdated(peer);
+                if (!options.trustData() && folder.isOlderThan(former) && holdsOnlyReplica())
+                    lacksOnlyCopy = true;
+                else if (folder.giveUpIfOlderThan(former, nowNanos)) node.folderIsOutdated(peer);
             }
             case HandshakeVerdict.Removed(NodeEntry entry) -> removals.received(peer, entry);
         }
+    }
+
+    private boolean holdsOnlyReplica() {
+        return catalog.shardsOn(self.id()).values().stream()
+                .anyMatch(shard ->
+                        shard.holdsRowsOn(self.id())
+                                && shard.holders().size() == 1
+                                && !catalog.has(shard, Trait.IN_MEMORY));
+    }
+
+    /// Whether this process must end, because its folder is an old copy of rows that no other node
+    /// has.
+    public boolean lacksOnlyCopy() {
+        return lacksOnlyCopy;
     }
 }

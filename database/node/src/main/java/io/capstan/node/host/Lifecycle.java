@@ -116,6 +116,12 @@ final class Lifecycle {
         if (catalog.isRemoved(self))
             exclude(new NodeExcluded(RemovedNodeNotice.stoppedMessage(name)));
         else if (duplicate.isPresent()) exclude(NodeExcluded.asDuplicate(name, duplicate.get()));
+        else if (handshakes.lacksOnlyCopy())
+            exclude(
+                    new NodeExcluded(
+                            "the data folder of "
+                                    + name
+                                    + " is an old copy, and has the only replica of a shard, whose later writes would be lost. Put back the newest folder, or start once with --trust-data to go on with this one"));
     }
 
     private void exclude(NodeExcluded why) {

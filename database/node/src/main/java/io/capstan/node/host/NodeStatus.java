@@ -55,14 +55,15 @@ public record NodeStatus(
             ShardDescriptor descriptor,
             ActorStatus status,
             String failure,
-            Optional<TablePolicy> policy) {
+            Optional<TablePolicy> policy,
+            QuorumNeeds needs) {
         /// Of a table that the node does not know.
         public ReplicaStatus(
                 ActorAddress address,
                 ShardDescriptor descriptor,
                 ActorStatus status,
                 String failure) {
-            this(address, descriptor, status, failure, Optional.empty());
+            this(address, descriptor, status, failure, Optional.empty(), QuorumNeeds.NONE);
         }
 
         /// Whether its table is known to work without leaders.

@@ -70,8 +70,8 @@ record StatusBuilder(
                             slot.store.descriptor(),
                             status,
                             failure,
-                            catalog.table(slot.store.descriptor().table())
-                                    .map(TableEntry::policy)));
+                            catalog.table(slot.store.descriptor().table()).map(TableEntry::policy),
+                            QuorumNeeds.of(catalog, slot.store.descriptor())));
         }
         return all;
     }

@@ -85,6 +85,12 @@ final class StorageWiring {
         file = new CatalogFile(ports.disk(), this::activeVersion);
         catalog.replaceAll(BootstrapRows.of(base.identity.initialCluster()), 0);
         file.load(catalog);
+        if (!base.trustsData)
+            new RegionChange(catalog, base.self, base.options.locality())
+                    .refusal()
+                    .ifPresent(why -> {
+                        throw Invariant.violation("%s", why);
+                    });
         examine(recovered, base);
         versions =
                 new ClusterVersionTracker(
@@ -105,6 +111,7 @@ final class StorageWiring {
                         store,
                         new ReplicaFactory(
                                 base.self,
+                                catalog,
                                 nodeLog,
                                 base.random.stream("replicas"),
                                 options.replication(),

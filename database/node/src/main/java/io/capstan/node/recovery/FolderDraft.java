@@ -26,9 +26,11 @@ import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogFile;
+import io.capstan.node.handshake.FolderHistory;
 import io.capstan.node.handshake.PeerProcesses;
 import io.capstan.node.identity.Identity;
 import io.capstan.node.replica.LogMending;
+import io.capstan.node.replica.OutdatedReplicas;
 import io.capstan.storage.log.EntryReadResult;
 import io.capstan.storage.log.LogOptions;
 import io.capstan.storage.log.NodeLog;
@@ -61,6 +63,8 @@ final class FolderDraft {
     private final SortedMap<ShardId, ShardCopy> copies = new TreeMap<>();
     private final SortedMap<ShardId, List<ShardCopy.BoundsEntry>> splitOff = new TreeMap<>();
     private final FolderDamage damage;
+    private final boolean isCopy;
+    private final OutdatedReplicas outdated = new OutdatedReplicas(catalog, false);
     private long catalogTerm;
 
     FolderDraft(StoppedFolder folder, Identity identity) {
@@ -70,6 +74,8 @@ final class FolderDraft {
         log = NodeLog.recover(disk, LogOptions.DEFAULT.withoutReserve()).log();
         store = new DraftStore(folder.store());
         new CatalogFile(disk).load(catalog);
+        isCopy = folder.isCopy();
+        var _ = new FolderHistory(disk, outdated);
         var _ = new LogMending(log, store, catalog).dropAppliedEntries();
         damage = new FolderDamage(log, store, catalog, disk);
         // A replica without a state would keep a split from making the right half.
@@ -181,7 +187,7 @@ final class FolderDraft {
                         state.appliedTerm(),
                         state.appliedIndex(),
                         state.appliedStamp(),
-                        intact,
+                        intact && !isCopy && !outdated.contains(state.shard(), state.replica()),
                         List.copyOf(changes),
                         List.copyOf(state.transactions().prepared().attempts())));
     }

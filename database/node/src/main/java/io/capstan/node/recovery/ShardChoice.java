@@ -226,7 +226,9 @@ final class ShardChoice {
                 whole.isEmpty() ? Optional.of(newestFirst(sources).getFirst()) : Optional.empty();
         boolean complete =
                 standIn.map(copy -> copy.intact() && holders.size() == 1)
-                        .orElse(whole.size() == holders.size());
+                        .orElse(
+                                whole.size() == holders.size()
+                                        && whole.stream().allMatch(ShardCopy::intact));
         return new RecoveredShard(
                 withoutDamaged(row, standIn.map(ShardCopy::member)),
                 Optional.empty(),

@@ -23,6 +23,10 @@ public interface StoppedFolder {
         return ShardPrograms.BUILT_IN;
     }
 
+    /// Whether it was copied or restored since its node last ran, and so may be older than what
+    /// that node has acknowledged.
+    boolean isCopy();
+
     void sync(String file);
 
     void flushStore();

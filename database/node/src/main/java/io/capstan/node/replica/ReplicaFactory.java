@@ -1,5 +1,6 @@
 package io.capstan.node.replica;
 
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.ClusterVersion;
@@ -29,6 +30,7 @@ import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.RunQueue;
 import io.capstan.node.actor.Stripes;
 import io.capstan.node.actor.Timers;
+import io.capstan.node.catalog.Catalog;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.recovery.ReplicaRecovery;
 import io.capstan.storage.shard.HeapStore;
@@ -41,6 +43,7 @@ import java.util.function.Supplier;
 /// Creates a replica from its log and its stored state.
 public final class ReplicaFactory {
     private final NodeId self;
+    private final Catalog catalog;
     private final NodeLog log;
     private final Randomness random;
     private final ReplicationOptions options;
@@ -54,6 +57,7 @@ public final class ReplicaFactory {
 
     public ReplicaFactory(
             NodeId self,
+            Catalog catalog,
             NodeLog log,
             Randomness random,
             ReplicationOptions options,
@@ -67,6 +71,7 @@ public final class ReplicaFactory {
         this.programs = programs;
         this.keys = keys;
         this.self = self;
+        this.catalog = catalog;
         this.log = log;
         this.random = random;
         this.options = options;
@@ -150,7 +155,11 @@ public final class ReplicaFactory {
                         store.appliedStamp(),
                         localities.apply(shard),
                         keys.apply(shard),
-                        programs);
+                        programs,
+                        catalog.table(store.descriptor().table())
+                                .flatMap(TableEntry::gateway)
+                                .filter("cql"::equals)
+                                .isEmpty());
         Replica<M> actor = protocol.open(context, recovered);
         ActorSlot<M> slot =
                 new ActorSlot<>(

@@ -340,11 +340,15 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     private boolean restartIfNeeded(StoredReplica stopped) {
         ShardId shard = stopped.descriptor().shard();
         if (!lost.has(shard, stopped.replica())) return true;
+        Optional<ReplicaSlot<?>> failed =
+                Optional.<ReplicaSlot<?>>ofNullable(open.get(shard))
+                        .filter(slot -> slot.replica().equals(stopped.replica()));
         if (!outdated.isLastWithRows(shard, stopped.replica())
                 || !hasWholeLog(shard, stopped.replica())
-                || hasSuccessor(shard)) return false;
+                || (failed.isEmpty() && hasSuccessor(shard))) return false;
         lost.remove(shard);
-        pending.restart(stopped.descriptor(), stopped.replica());
+        failed.ifPresentOrElse(
+                this::reopen, () -> pending.restart(stopped.descriptor(), stopped.replica()));
         return true;
     }
 
@@ -445,6 +449,9 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
 
     /// The replica has read corrupt data and stopped.
     public void markLost(ReplicaSlot<?> slot, String why) {
+        if (outdated.contains(slot.shard(), slot.replica()))
+            stoppedAsOutdated.put(
+                    slot.shard(), new StoredReplica(slot.replica(), slot.store.descriptor()));
         lost.add(slot.shard(), slot.replica(), why);
         boundsChanged();
     }

@@ -16,6 +16,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import java.util.Locale;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Decides how the router reacts to a refusal, and what it may truthfully tell the client.
 final class RefusalRules {
@@ -108,5 +109,20 @@ final class RefusalRules {
                         + " in time, asked "
                         + each.askedNodes
                         + "; try again, use a longer deadline, or read at a weaker level");
+    }
+
+    /// Replicas advise a weaker level without knowing the table's present `consistency_floor`.
+    static Outcome withinFloor(Outcome outcome, @Nullable ShardDescriptor shard, Catalog catalog) {
+        if (shard == null || !(outcome instanceof Outcome.Refused(ErrorCode code, String message)))
+            return outcome;
+        boolean forbidsEventual =
+                catalog.table(shard.table())
+                        .flatMap(table -> table.policy().floor())
+                        .filter(floor -> !floor.equals(Consistency.EVENTUAL))
+                        .isPresent();
+        return forbidsEventual
+                ? new Outcome.Refused(
+                        code, message.replace(", or read with consistency=eventual", ""))
+                : outcome;
     }
 }

@@ -501,7 +501,9 @@ public final class Router implements HostPart {
     }
 
     private void finish(RoutedRequest each, Outcome answer) {
-        Outcome outcome = context.permitted(each.request, answer);
+        Outcome outcome =
+                context.permitted(
+                        each.request, RefusalRules.withinFloor(answer, each.shard, catalog));
         remove(each);
         context.finished(each.request, each.startNanos, outcome);
         for (NodeId origin : each.origins) context.deliver(origin, each.request.id(), outcome);

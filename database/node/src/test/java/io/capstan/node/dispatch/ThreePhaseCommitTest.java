@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.SupportedVersions;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyOptions;
@@ -44,7 +45,7 @@ class ThreePhaseCommitTest {
     private final List<TestNode> holders = new ArrayList<>();
     private final List<ShardId> shards = new ArrayList<>();
     private final TestNode coordinator;
-    private final Attempt attempt;
+    private Attempt attempt;
 
     ThreePhaseCommitTest() {
         TablePolicy policy =
@@ -131,10 +132,13 @@ class ThreePhaseCommitTest {
 
     @Test
     void theLastVoterEndsTheCommitIfTheOtherTablesAreDropped() {
+        List<NodeId> lost = holders.stream().limit(2).map(TestNode::id).toList();
         cluster.kill(holders.get(1).name);
         loseFirstShardBeforeItsVote(CommitProtocol.THREE_PHASE);
         cluster.start(coordinator.name);
         cluster.run(Duration.ofSeconds(5));
+        for (NodeId node : lost)
+            client.administer(coordinator, ShardId.SYSTEM, new AdminOperation.RemoveNode(node));
         for (String name : names.subList(0, 2))
             client.administer(coordinator, ShardId.SYSTEM, new AdminOperation.DropTable(name));
         assertThat(value(2)).isEqualTo("old");
@@ -198,5 +202,61 @@ class ThreePhaseCommitTest {
                                 HybridTime.ZERO,
                                 false,
                                 protocol));
+    }
+
+    @Test
+    void aDropWaitsUntilItsDecisionsHaveReachedTheOtherTables() {
+        Request commit = commit(CommitProtocol.TWO_PHASE);
+        holders.getFirst().stallSyncs(true);
+        client.send(coordinator, commit);
+        cluster.run(Duration.ofMillis(100));
+        cluster.kill(holders.get(2).name);
+        holders.getFirst().stallSyncs(false);
+        assertThat(client.await(commit)).asString().contains("Committed");
+
+        assertThat(dropFirst()).asString().contains("may hold the decision");
+        cluster.start(holders.get(2).name);
+        cluster.run(Duration.ofSeconds(3));
+
+        assertThat(dropFirst()).isInstanceOf(Outcome.Done.class);
+        assertThat(List.of(value(1), value(2))).containsOnly("new");
+    }
+
+    @Test
+    void aShardDecidesNothingForOthersUntilAnInterruptedDropHasExpired() {
+        holders.getFirst().stallSyncs(true);
+        client.send(
+                coordinator,
+                client.request(
+                        TableId.SYSTEM,
+                        Consistency.LINEARIZABLE,
+                        _ -> new AdminOperation.DropTable(names.getFirst())));
+        cluster.run(Duration.ofMillis(100));
+        cluster.kill(coordinator.name);
+        holders.getFirst().stallSyncs(false);
+        cluster.start(coordinator.name);
+
+        assertThat(client.ask(holders.get(1), commit(CommitProtocol.TWO_PHASE)))
+                .asString()
+                .contains("being dropped");
+        cluster.run(Duration.ofSeconds(10));
+        attempt = Attempt.first(new TransactionId(cluster.wallMillis(), 2));
+        assertThat(client.ask(holders.get(1), commit(CommitProtocol.TWO_PHASE)))
+                .asString()
+                .contains("Committed");
+    }
+
+    @Test
+    void aTableWithoutQuorumIsNotDroppedWhileAnotherWaitsForItsDecision() {
+        loseFirstShardBeforeItsVote(CommitProtocol.TWO_PHASE);
+        cluster.start(coordinator.name);
+        cluster.run(Duration.ofSeconds(5));
+
+        assertThat(dropFirst()).asString().contains("may hold the decision");
+    }
+
+    private Outcome dropFirst() {
+        return client.administer(
+                coordinator, ShardId.SYSTEM, new AdminOperation.DropTable(names.getFirst()));
     }
 }

@@ -93,7 +93,7 @@ class RestoredFolderTest extends ClusterWithRows {
     }
 
     @Test
-    void theOnlyReplicaOfAShardIsKept() {
+    void theOnlyReplicaOfAShardGoesOnOnlyIfItIsTrusted() {
         TablePolicy single =
                 new TablePolicy(
                         "raft",
@@ -110,6 +110,11 @@ class RestoredFolderTest extends ClusterWithRows {
         TestNode backup = cluster.copy("n3", "backup");
         write(n3, "second");
         restore(n3, backup);
+        cluster.runUntil("n3 ends", () -> isExcluded(n3));
+        assertThat(n3.host().exclusion().orElseThrow()).hasMessageContaining("only replica");
+        n3.startOptions = new StartOptions(List.of(), false, true);
+        cluster.kill("n3");
+        cluster.start("n3");
         runSeconds(15);
         assertThat(client.scan(n3, table, 100)).hasSize(30);
     }
@@ -128,7 +133,16 @@ class RestoredFolderTest extends ClusterWithRows {
         cluster.kill("n2");
         n2.startOptions = new StartOptions(List.of(), false, true);
         cluster.start("n2");
-        awaitNewReplicas(before);
+
+        // The quorum table gives up only one of its two old replicas, and that may be the one of
+        // n2.
+        before.pollLastEntry();
+        cluster.runUntil(
+                "n3 has new replicas",
+                () ->
+                        n3.votesInShards(SHARDS)
+                                && Collections.disjoint(
+                                        n3.replicas().entrySet(), before.entrySet()));
         cluster.runUntil("n2 votes everywhere", () -> n2.votesInShards(SHARDS));
         assertRows(n3, "second");
     }

@@ -59,4 +59,9 @@ public final class TestFolder implements StoppedFolder {
         node.kill();
         throw new IllegalStateException("crashed");
     }
+
+    @Override
+    public boolean isCopy() {
+        return node.startOptions.folderIsCopy();
+    }
 }

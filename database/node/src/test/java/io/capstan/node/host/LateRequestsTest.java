@@ -68,4 +68,16 @@ class LateRequestsTest {
 
         assertThat(client.administer(n1, ShardId.NONE, create)).isInstanceOf(Outcome.Done.class);
     }
+
+    @Test
+    void aLateCreationDoesNotBringBackADroppedTable() {
+        Request creation = client.creation("carts", TestCluster.policy(1));
+        client.ask(n1, creation);
+        client.administer(n1, ShardId.NONE, new AdminOperation.DropTable("carts"));
+
+        deliverLate(creation);
+
+        assertThat(client.askToCreate(n1, "carts", TestCluster.policy(1)))
+                .isInstanceOf(Outcome.Done.class);
+    }
 }

@@ -1,6 +1,7 @@
 package io.capstan.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.TableId;
@@ -10,8 +11,10 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.node.harness.TestClient;
+import io.capstan.node.harness.TestNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -123,5 +126,66 @@ class LocalQuorumsTest {
 
     private AdminOperation.MoveReplica move(String from, String to) {
         return new AdminOperation.MoveReplica(JobCluster.SHARD, cluster.id(from), cluster.id(to));
+    }
+
+    @Test
+    void aNodeReportsTheRegionsOfItsQuorumsAndKeepsItsOwn() {
+        startRegions();
+        alterToLocal();
+        cluster.world.run(Duration.ofSeconds(5));
+        TestNode node = cluster.node("n3");
+        assertThat(node.host().status().replicas())
+                .anyMatch(replica -> replica.needs().regions().containsValue("eu"));
+
+        cluster.world.kill("n3");
+        node.locality = new Locality("us", "");
+        assertThatThrownBy(() -> cluster.world.start("n3"))
+                .hasMessageContaining("could miss acknowledged writes");
+    }
+
+    @Test
+    void aChangeOfQuorumsNeedsTheLargerOnes() {
+        cluster.world.kill("n3");
+        cluster.ask(
+                new AdminOperation.AlterTable(
+                        "carts",
+                        JobCluster.policy(JobCluster.QUORUM),
+                        JobCluster.policy(JobCluster.QUORUM + " write_quorum=all")));
+        cluster.world.run(Duration.ofSeconds(1));
+
+        assertThat(cluster.node("n1").host().status().replicas())
+                .anyMatch(replica -> replica.needs().replicas() == 3);
+    }
+
+    @Test
+    void nobodySeesAWriteThatItsCoordinatorCanStillLose() {
+        cluster.world.run(Duration.ofSeconds(1));
+        cluster.node("n1").stallSyncs(true);
+        cluster.client.send(cluster.node("n1"), cluster.client.putRequest(carts, "unsynced", "v"));
+        cluster.world.run(Duration.ofMillis(100));
+
+        assertThat(cluster.client.get(cluster.node("n2"), carts, "unsynced", Consistency.EVENTUAL))
+                .isEmpty();
+    }
+
+    @Test
+    void aRefusalAdvisesNoLevelBelowTheFloor() {
+        TableId strict = create("strict", "shards=1 consistency_floor=bounded(1s)");
+        TableId usual = create("usual", "shards=1");
+        cluster.world.partition("n1");
+        cluster.world.run(Duration.ofSeconds(10));
+        Function<TableId, String> refusal =
+                table ->
+                        cluster.client
+                                .ask(
+                                        cluster.node("n1"),
+                                        cluster.client.read(
+                                                table,
+                                                "k",
+                                                new Consistency.Bounded(Duration.ofSeconds(1))))
+                                .toString();
+
+        assertThat(refusal.apply(usual)).contains("eventual");
+        assertThat(refusal.apply(strict)).startsWith("Refused").doesNotContain("eventual");
     }
 }

@@ -25,6 +25,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.kernel.port.KvBatch;
+import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestFolder;
 import io.capstan.node.harness.TestNode;
@@ -370,5 +371,21 @@ class RecoveryTest {
         files.put("f", outdated);
         assertThatThrownBy(() -> new Recovery(List.of(cluster.folder("n1")), files))
                 .hasMessageContaining("collect its file again");
+    }
+
+    @Test
+    void aCopiedFolderDoesNotProveThatNothingIsLost() {
+        var cluster = new DamagedCluster(3);
+        cluster.create("a", "shards=6 replicas=1");
+        cluster.create("b", QUORUM + " shards=6 replicas=1");
+        cluster.run(2);
+        cluster.killAll();
+        cluster.n1().startOptions = new StartOptions(List.of(), true, false);
+
+        assertThat(
+                        new Recovery(List.of(new TestFolder(cluster.n1())), new TreeMap<>())
+                                .summary()
+                                .tables())
+                .allMatch(table -> table.behind() > 0);
     }
 }

@@ -57,4 +57,8 @@ public final class CommitVotes {
     void drainTo(KvBatch batch) {
         section.drainTo(batch);
     }
+
+    boolean isEmpty() {
+        return byAttempt.isEmpty();
+    }
 }

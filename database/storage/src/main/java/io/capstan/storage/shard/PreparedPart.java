@@ -13,6 +13,15 @@ import io.capstan.core.wire.WireWriter;
 /// learns the outcome from `decider`.
 public record PreparedPart(
         Attempt attempt, int number, ShardId decider, HybridTime preparedAt, ReadWriteSet rows) {
+    /// A drop takes effect within this time after the start of its attempt, or never.
+    public static final long DROP_MILLIS = 8_000;
+
+    /// Whether it stands for the drop of its table. While it is prepared, the shard decides no
+    /// commit for other shards.
+    public boolean isOfDrop() {
+        return decider.equals(ShardId.SYSTEM) && rows.equals(ReadWriteSet.EMPTY);
+    }
+
     Bytes key() {
         WireWriter out = new WireWriter(32);
         TransactionCodecs.ATTEMPT.write(attempt, out);

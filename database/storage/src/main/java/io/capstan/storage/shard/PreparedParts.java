@@ -36,6 +36,7 @@ public final class PreparedParts {
     private final Map<Bytes, List<Attempt>> keyReaders = new LinkedHashMap<>();
     private final List<PreparedPart> pageReaders = new ArrayList<>();
     private long bytes;
+    private int drops;
 
     PreparedParts(RecordSection section, Partitioning partitioning, StagedParts staged) {
         this.section = section;
@@ -157,6 +158,7 @@ public final class PreparedParts {
             keyReaders.computeIfAbsent(read.key(), _ -> new ArrayList<>(1)).add(part.attempt());
         if (!part.rows().pageReads().isEmpty()) pageReaders.add(part);
         bytes += part.rows().bytes();
+        if (part.isOfDrop()) drops++;
     }
 
     void remove(PreparedPart part) {
@@ -177,9 +179,14 @@ public final class PreparedParts {
                     });
         pageReaders.remove(part);
         bytes -= part.rows().bytes();
+        if (part.isOfDrop()) drops--;
     }
 
     void drainTo(KvBatch batch) {
         section.drainTo(batch);
+    }
+
+    boolean hasDrop() {
+        return drops > 0;
     }
 }

@@ -75,7 +75,7 @@ public final class TransactionReader {
                 if (!rows.get(read.key())
                         .map(Row::version)
                         .orElse(HybridTime.ZERO)
-                        .equals(read.version())) return Optional.of("key " + read.key());
+                        .equals(read.expected())) return Optional.of("key " + read.key());
         }
         for (PageRead page : pages)
             if (hasChanged(page)) return Optional.of("the range " + page.keys());

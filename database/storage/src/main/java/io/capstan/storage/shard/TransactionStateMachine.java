@@ -43,6 +43,11 @@ public final class TransactionStateMachine {
                     ErrorCode.COMMIT_INTERRUPTED,
                     "shards were split or merged while the attempt was prepared; retry");
 
+    private static final TransactionResult BEING_DROPPED =
+            new TransactionResult.Aborted(
+                    ErrorCode.COMMIT_INTERRUPTED,
+                    "a table of the transaction is being dropped; retry");
+
     private final ShardRows rows;
     private final PreparedParts prepared;
     private final StagedParts staged;
@@ -181,7 +186,8 @@ public final class TransactionStateMachine {
         if (isDividedDifferently(prepare)) return DIVIDED_DIFFERENTLY;
         Attempt attempt = prepare.attempt();
         for (PreparedPart part : prepared.of(attempt))
-            if (part.number() == prepare.part()) return PREPARED;
+            if (part.number() == prepare.part()) return answerFor(part);
+        if (prepared.hasDrop() && prepare.voteRequest().isPresent()) return BEING_DROPPED;
         if (prepared.bytes() > MAX_PREPARED_BYTES)
             return new TransactionResult.Aborted(
                     ErrorCode.OVERLOADED,
@@ -191,10 +197,17 @@ public final class TransactionStateMachine {
         Optional<TransactionResult> obstacle =
                 changedRead(prepare).or(() -> conflict(prepare, attempt, true));
         if (obstacle.isPresent()) return obstacle.get();
-        prepared.add(
-                new PreparedPart(
-                        attempt, prepare.part(), prepare.decider(), stamp, prepare.rows()));
-        return PREPARED;
+        var part =
+                new PreparedPart(attempt, prepare.part(), prepare.decider(), stamp, prepare.rows());
+        prepared.add(part);
+        return answerFor(part);
+    }
+
+    /// A drop waits until no other shard can need this one's votes and decisions.
+    private TransactionResult answerFor(PreparedPart part) {
+        return part.isOfDrop() && (outcomes.hasUnfinished() || !votes.isEmpty())
+                ? new TransactionResult.Undecided(false)
+                : PREPARED;
     }
 
     /// Two coordinators of one attempt may know different shard maps. A part that one of them has
@@ -213,9 +226,11 @@ public final class TransactionStateMachine {
         Attempt attempt = commit.attempt();
         boolean hasParticipants = !commit.participants().isEmpty();
         TransactionResult result =
-                changedRead(commit)
-                        .or(() -> conflict(commit, attempt, hasParticipants))
-                        .orElseGet(() -> new TransactionResult.Committed(stamp, List.of()));
+                hasParticipants && prepared.hasDrop()
+                        ? BEING_DROPPED
+                        : changedRead(commit)
+                                .or(() -> conflict(commit, attempt, hasParticipants))
+                                .orElseGet(() -> new TransactionResult.Committed(stamp, List.of()));
         if (result instanceof TransactionResult.Aborted) outcomes.record(attempt, result, stamp);
         if (!(result instanceof TransactionResult.Committed committed)) return result;
         if (!commit.briefOutcome() || !outcomes.recordBriefly(attempt, stamp, stamp))

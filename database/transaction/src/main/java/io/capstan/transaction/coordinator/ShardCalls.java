@@ -13,6 +13,7 @@ import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
@@ -134,11 +135,11 @@ final class ShardCalls {
         command(whole.trace(), shard, command, then);
     }
 
-    void query(ShardId shard, TransactionQuery query, Consumer<Outcome> then) {
+    void query(ShardId shard, Query query, Consumer<Outcome> then) {
         query(tag(), shard, query, then);
     }
 
-    void query(RequestTag tag, ShardId shard, TransactionQuery query, Consumer<Outcome> then) {
+    void query(RequestTag tag, ShardId shard, Query query, Consumer<Outcome> then) {
         call(tag, shard, Consistency.LINEARIZABLE, TraceContext.NONE, query, then);
     }
 

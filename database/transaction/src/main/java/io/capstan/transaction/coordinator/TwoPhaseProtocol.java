@@ -1,9 +1,11 @@
 package io.capstan.transaction.coordinator;
 
 import io.capstan.core.Invariant;
+import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -14,6 +16,7 @@ import io.capstan.core.transaction.Attempt;
 import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.PreparedPart;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -64,6 +67,10 @@ final class TwoPhaseProtocol implements AtomicCommit {
     public void recover(PartInDoubt doubt) {
         PreparedPart part = doubt.part();
         PreparedAttempt prepared = new PreparedAttempt(doubt.shard(), part.attempt());
+        if (part.isOfDrop()) {
+            recoverDrop(prepared);
+            return;
+        }
         if (!beginResolving(prepared)) return;
         if (directory.isDropped(part.decider())) {
             resolved(prepared, ABANDONED);
@@ -79,6 +86,22 @@ final class TwoPhaseProtocol implements AtomicCommit {
                             && !undecided.preparesParts()) abort(prepared, part.decider());
                     else resolved(prepared, known);
                 });
+    }
+
+    /// The drop has failed if the catalog still has the shard after its time.
+    private void recoverDrop(PreparedAttempt drop) {
+        long ageMillis = calls.now().hybrid().millis() - drop.attempt().transaction().startMillis();
+        if (ageMillis <= PreparedPart.DROP_MILLIS || !beginResolving(drop)) return;
+        calls.query(
+                ShardId.SYSTEM,
+                new Query.Get(List.of(CatalogKeys.shard(drop.shard()))),
+                outcome ->
+                        resolved(
+                                drop,
+                                ShardCalls.resultOf(outcome) instanceof Result.Rows found
+                                                && !found.rows().isEmpty()
+                                        ? ABANDONED
+                                        : null));
     }
 
     /// Aborts and drops the parts of a shard that is its own decider, without waiting for it to

@@ -84,8 +84,9 @@ final class FinishingParts {
         if (prepared().isEmpty()) return Optional.empty();
         for (KeyRead read : step.rows().keyReads()) {
             PreparedPart part = prepared().partWriting(read.key()).orElse(null);
-            if (part != null && read.version().isAfter(part.preparedAt()) && underWay(part) == null)
-                return Optional.of(part.attempt());
+            if (part != null
+                    && read.expected().isAfter(part.preparedAt())
+                    && underWay(part) == null) return Optional.of(part.attempt());
         }
         return Optional.empty();
     }

@@ -14,6 +14,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.HeldLocks;
+import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.RowsToRead;
@@ -141,7 +142,15 @@ final class LockRequests {
 
     /// A commit does not wait for locks, since it may be prepared elsewhere. Its client takes the
     /// locks and tries again.
-    Optional<Outcome> commitRefusal(TransactionId id, Command command) {
+    Optional<Outcome> commitRefusal(TransactionId id, TransactionCommand command) {
+        for (KeyRead read : command.rows().keyReads())
+            if (read.needsLock() && !table.holds(id, read.key(), Access.READ))
+                return Optional.of(
+                        new Outcome.Refused(
+                                ErrorCode.TRANSACTION_CONFLICT,
+                                "the lock on the absent key "
+                                        + read.key()
+                                        + " was lost, so another transaction may have had it; run the transaction again"));
         if (isEmpty()) return Optional.empty();
         return lockedKey(id, command).map(key -> locked(ErrorCode.ROW_LOCKED, id, key));
     }

@@ -7,6 +7,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
+import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.catalog.PolicyChangeCodec;
@@ -14,6 +15,7 @@ import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
@@ -25,6 +27,7 @@ import io.capstan.core.wire.WireReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -181,5 +184,20 @@ public final class ClusterCatalog {
             after = answer.value().more();
         } while (!after.isEmpty());
         return all;
+    }
+
+    /// How many nodes can get replicas of a new table: those that are neither drained nor being
+    /// removed.
+    @Internal
+    public int nodesTakingReplicas() {
+        Set<Bytes> drained = rows(JobKeys.DRAINED).keySet();
+        List<NodeId> leaving =
+                jobs().stream().filter(JobEntry::isRunning).map(job -> job.work().node()).toList();
+        return (int)
+                nodes().stream()
+                        .map(NodeEntry::id)
+                        .filter(node ->
+                                !drained.contains(JobKeys.drained(node)) && !leaving.contains(node))
+                        .count();
     }
 }

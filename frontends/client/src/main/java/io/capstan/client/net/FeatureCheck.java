@@ -19,13 +19,12 @@ record FeatureCheck(CapstanClient client, Feature feature) {
     }
 
     /// Asks the nearest node in the background. Nothing happens without an answer.
-    void ifActive(Runnable then) {
-        var unused =
-                client.systemTable()
-                        .getAsync(CatalogKeys.CLUSTER_VERSION, ReadOptions.at(Consistency.EVENTUAL))
-                        .thenAccept(row -> {
-                            if (reaches(row)) then.run();
-                        });
+    CompletionStage<Void> ifActive(Runnable then) {
+        return client.systemTable()
+                .getAsync(CatalogKeys.CLUSTER_VERSION, ReadOptions.at(Consistency.EVENTUAL))
+                .thenAccept(row -> {
+                    if (reaches(row)) then.run();
+                });
     }
 
     /// Whether all nodes understand its requests. They may still answer that they are not ready.

@@ -49,6 +49,7 @@ public final class Transaction implements AutoCloseable {
     private final TransactionCore core;
     private volatile @Nullable CommitProtocol protocol;
     private volatile @Nullable CommitShortcuts shortcuts;
+    private volatile boolean hasOwnLocks;
 
     Transaction(Transactions transactions, EventLoopPort port, TransactionCore core) {
         this.transactions = transactions;
@@ -87,6 +88,15 @@ public final class Transaction implements AutoCloseable {
     }
 
     public CompletionStage<LockedRows> lockAsync(
+            Table table, Collection<Bytes> keys, LockMode mode, WaitPolicy policy) {
+        hasOwnLocks = true;
+        return lockRowsAsync(table, keys, mode, policy);
+    }
+
+    /// For SQL, where a key without a row promises no lock: the commit only checks that it is still
+    /// absent.
+    @Internal
+    public CompletionStage<LockedRows> lockRowsAsync(
             Table table, Collection<Bytes> keys, LockMode mode, WaitPolicy policy) {
         List<Bytes> copy = List.copyOf(keys);
         return port.start(() -> core.lock(table.entry(), copy, mode, policy));
@@ -407,6 +417,18 @@ public final class Transaction implements AutoCloseable {
     }
 
     public CompletionStage<HybridTime> commitAsync() {
+        if (!hasOwnLocks || !port.call(core::locksAbsentKey)) return sendCommit();
+        return transactions
+                .withAbsentKeyLocks(areChecked -> {
+                    if (areChecked) port.run(core::checkAbsentLocks);
+                    return sendCommit();
+                })
+                .whenComplete((time, failure) -> {
+                    if (failure != null) port.run(core::rollback);
+                });
+    }
+
+    private CompletionStage<HybridTime> sendCommit() {
         CommitProtocol chosen = protocol;
         CommitShortcuts allowed =
                 Objects.requireNonNullElseGet(shortcuts, transactions::defaultShortcuts);

@@ -99,6 +99,7 @@ public final class Transactions {
     private volatile boolean hasThreePhase;
     private volatile boolean hasStaging;
     private volatile boolean hasVotes;
+    private volatile boolean hasAbsentKeyLocks;
     private volatile long nextVersionCheckNanos;
 
     Transactions(CapstanClient client, ClientEventLoop connection, Duration requestDeadline) {
@@ -356,5 +357,14 @@ public final class Transactions {
                                         result -> new ShardAnswer(table, shard, result.outcome())));
         }
         return answers.stream().map(CapstanClient::await).toList();
+    }
+
+    /// Tells `commit` whether the cluster can check locks on absent keys.
+    CompletionStage<HybridTime> withAbsentKeyLocks(
+            Function<Boolean, CompletionStage<HybridTime>> commit) {
+        if (hasAbsentKeyLocks) return commit.apply(true);
+        return new FeatureCheck(client, Feature.ABSENT_KEY_LOCKS)
+                .ifActive(() -> hasAbsentKeyLocks = true)
+                .thenCompose(unused -> commit.apply(hasAbsentKeyLocks));
     }
 }

@@ -207,6 +207,7 @@ final class CommitSender {
                                                 table.table,
                                                 table.toCommit(false).writes().stream()
                                                         .map(Mutation::key)
+                                                        .filter(key -> !table.needsLock(key))
                                                         .toList())))
                 : pause;
     }

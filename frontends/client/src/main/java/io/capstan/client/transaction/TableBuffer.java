@@ -78,6 +78,9 @@ final class TableBuffer {
     /// How many of `locked` are older than the latest savepoint.
     int locksBeforeSavepoint;
 
+    /// Whether the commit requires the locks on absent keys.
+    boolean checksAbsentLocks;
+
     /// Null until the transaction stages.
     @Nullable StagedKeys staged;
 
@@ -187,7 +190,8 @@ final class TableBuffer {
                 set.add(rewrite(key, held.row()));
         });
         versions.forEach((key, version) -> {
-            if (checksAllReads || knows(key)) set.add(new KeyRead(key, version));
+            if (checksAllReads || knows(key))
+                set.add(needsLock(key) ? KeyRead.ofAbsentLocked(key) : new KeyRead(key, version));
         });
         requiredKeys.forEach(set::add);
         (checksAllReads ? pages : requiredPages).forEach(set::add);
@@ -198,5 +202,15 @@ final class TableBuffer {
         return row.isPresent()
                 ? new Mutation.Put(key, row.get().value(), Bytes.EMPTY, Expiry.of(row.get()))
                 : new Mutation.Delete(key);
+    }
+
+    boolean locksAbsentKey() {
+        return !locked.isEmpty() && locked.values().stream().anyMatch(held -> held.row().isEmpty());
+    }
+
+    /// Whether only the lock itself can show that nobody else has had it.
+    boolean needsLock(Bytes key) {
+        LockedRow held = checksAbsentLocks ? locked.get(key) : null;
+        return held != null && held.row().isEmpty();
     }
 }

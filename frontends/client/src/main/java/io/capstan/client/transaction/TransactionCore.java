@@ -534,6 +534,15 @@ public final class TransactionCore {
         requests.shortcuts = shortcuts;
     }
 
+    public boolean locksAbsentKey() {
+        return buffer.tables().stream().anyMatch(TableBuffer::locksAbsentKey);
+    }
+
+    /// Makes the commit fail if a lock on an absent key was lost.
+    public void checkAbsentLocks() {
+        buffer.tables().forEach(table -> table.checksAbsentLocks = true);
+    }
+
     /// Ends the transaction, whatever the result. Gives the commit timestamp.
     public Promise<HybridTime> commit() {
         return commit(CommitProtocol.TWO_PHASE);

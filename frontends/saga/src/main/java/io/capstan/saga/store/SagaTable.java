@@ -1,5 +1,6 @@
 package io.capstan.saga.store;
 
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterJobs;
@@ -54,7 +55,11 @@ public final class SagaTable {
     /// It grows to three replicas as nodes join.
     public void createUnlessExists() {
         if (exists()) return;
-        int replicas = Math.clamp(client.nodes().size(), 1, TablePolicy.DEFAULT.replicas());
+        int replicas =
+                Math.clamp(
+                        client.catalog(ReadOptions.DEFAULT).nodesTakingReplicas(),
+                        1,
+                        TablePolicy.DEFAULT.replicas());
         Map<String, String> options = new TreeMap<>();
         options.put("partitioning", "range");
         options.put("replicas", Integer.toString(replicas));

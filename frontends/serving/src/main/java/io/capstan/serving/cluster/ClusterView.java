@@ -28,6 +28,9 @@ public interface ClusterView {
     /// All members by id, this one included.
     List<ClusterNode> nodes();
 
+    /// How many of them are neither drained nor being removed.
+    int nodesTakingReplicas();
+
     /// Leaves out a table that only has the name of a gateway's table.
     Optional<TableEntry> table(String name);
 

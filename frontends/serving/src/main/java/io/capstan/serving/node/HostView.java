@@ -20,6 +20,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.job.NodeStates;
 import io.capstan.node.host.ClusterKnowledge;
 import io.capstan.node.host.Host;
 import io.capstan.serving.cluster.ClusterNode;
@@ -206,5 +207,10 @@ final class HostView implements ClusterView {
                             checkLater(catalog.changes());
                             if (hasChanged) listeners.forEach(loop::execute);
                         });
+    }
+
+    @Override
+    public int nodesTakingReplicas() {
+        return NodeStates.takers(catalog).size();
     }
 }

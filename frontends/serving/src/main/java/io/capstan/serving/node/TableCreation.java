@@ -59,7 +59,7 @@ record TableCreation(PortCluster cluster, String name, Map<String, String> optio
                                 Placement.LEADER_PREFERENCE,
                                 DeclaredReplicas.OPTION));
         policy.keySet().removeAll(placement.keySet());
-        int nodes = cluster.view().nodes().size();
+        int nodes = cluster.view().nodesTakingReplicas();
         boolean isShort =
                 !options.containsKey("replicas") && nodes < TablePolicy.DEFAULT.replicas();
         if (isShort) policy.put("replicas", Integer.toString(nodes));

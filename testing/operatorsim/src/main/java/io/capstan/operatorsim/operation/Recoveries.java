@@ -170,6 +170,11 @@ public final class Recoveries {
             String name, Disk disk, KvStore store, ShardPrograms programs, HybridTime now)
             implements StoppedFolder {
         @Override
+        public boolean isCopy() {
+            return false;
+        }
+
+        @Override
         public void sync(String file) {}
 
         @Override

@@ -33,6 +33,7 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
     public static final Timer COMPARE = new Timer("compare");
 
     public final QuorumSizes sizes;
+    public final boolean hasSessionReads;
     public final LocalQuorums localQuorums;
 
     /// The policy change that is altering the number of replicas, if any.
@@ -44,6 +45,7 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
     private final EnumSet<QuorumMark> marked = EnumSet.noneOf(QuorumMark.class);
 
     public QuorumState(ReplicaContext replicaContext, RecoveredState recovered) {
+        hasSessionReads = replicaContext.hasSessionReads();
         super(replicaContext, recovered);
 
         sizes = new QuorumSizes(replicaContext.policy());
