@@ -159,6 +159,11 @@ final class Checkpoint {
                         + ")");
     }
 
+    boolean hasSteps(Stage stage) {
+        return target.holds(
+                "EXISTS (SELECT 1 FROM capstan_migration.steps WHERE stage = '" + stage + "')");
+    }
+
     void runSteps(Stage stage, Progress progress) {
         for (Row row :
                 target.query(

@@ -28,7 +28,7 @@ final class DatabaseRights {
             """;
 
     /// Key-value tables appear in every database, but without a row type.
-    private static final String HAS_TABLES =
+    static final String HAS_TABLES =
             "EXISTS (SELECT 1 FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace"
                     + " WHERE relkind IN ('r', 'p') AND reltype <> 0 AND "
                     + SourceTable.IN_USER_SCHEMA

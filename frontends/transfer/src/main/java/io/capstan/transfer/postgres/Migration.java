@@ -213,6 +213,10 @@ public final class Migration {
         checkpoint.runSteps(Stage.AFTER_SWITCH, progress);
         progress.say(
                 "switched: PostgreSQL refuses writes, and " + to + " takes them" + pause.get());
+        if (checkpoint.hasSteps(Stage.REFRESH)) {
+            progress.say("materialized views lack the last changes until this command ends");
+            checkpoint.runSteps(Stage.REFRESH, progress);
+        }
         new SourceLargeObjects(source, checkpoint.skips()).remind(progress);
         progress.show(() -> "removing the slot");
         new Publication(source).remove();

@@ -38,6 +38,7 @@ record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
             progress.show(() -> "trying the schema in Capstan");
             List<Step> steps = new ArrayList<>(Roles.plan(source, target, skips, report));
             steps.addAll(DatabaseRights.plan(source, target, report));
+            steps.addAll(DatabaseSettings.plan(source, target, report));
             steps.addAll(MaintainPrivilege.removeFrom(dump.read(skipped), report));
             steps.replaceAll(RefreshSettings.read(source, report)::applyTo);
             reportUnknownNames(given, source, skipped, steps, report);

@@ -34,7 +34,7 @@ record RefreshSettings(String timeZone, List<String> exemptOwners) {
             report.note(
                     "the source's time zone is "
                             + name
-                            + "; sessions of Capstan have UTC unless you set TimeZone with ALTER DATABASE");
+                            + "; sessions of Capstan have UTC unless TimeZone is stored with ALTER DATABASE");
         List<Row> owners = source.query(EXEMPT_OWNERS);
         for (Row owner : owners)
             report.note(

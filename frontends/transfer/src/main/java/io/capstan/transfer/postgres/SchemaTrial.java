@@ -53,6 +53,10 @@ final class SchemaTrial {
             report.staysBehind(step.label());
             return;
         }
+        if (step.kind().equals(DatabaseSettings.KIND)) {
+            report.note(step.label() + " does not move: it is refused by " + reason.getMessage());
+            return;
+        }
         lacksTable |= step.kind().equals("table");
         if (reason.hasState("42P07"))
             throw new MigrationFailure(

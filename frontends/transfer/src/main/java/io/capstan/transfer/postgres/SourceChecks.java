@@ -49,9 +49,9 @@ final class SourceChecks {
             ) checks (applies, note) WHERE datname = current_database() AND applies
             UNION ALL
             SELECT DISTINCT format('the setting %s of %s does not move', split_part(setting, '=', 1),
-                          CASE setrole WHEN 0 THEN 'the database' ELSE 'role ' || setrole::regrole END)
+                          CASE setrole WHEN 0 THEN 'all roles' ELSE 'role ' || setrole::regrole END)
               FROM pg_db_role_setting, unnest(setconfig) setting
-             WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+             WHERE setdatabase = 0
             """;
 
     /// The options of CREATE DATABASE that give text its present order.

@@ -12,7 +12,7 @@ record Step(Stage stage, String kind, String name, String sql) {
         AFTER_COPY,
         /// Foreign keys, which hold only once all tables have reached the same position.
         CAUGHT_UP,
-        /// Fills a materialized view. It is repeated before the switch.
+        /// Fills a materialized view. It is repeated before the switch and after it.
         REFRESH,
         /// What would refuse or alter the source's changes. None of it reads rows.
         AFTER_SWITCH,

@@ -3,52 +3,81 @@ package io.capstan.transfer.read;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyHash;
 import io.capstan.transfer.row.RowJson;
-import java.util.Arrays;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 
 /// Notices a key that a table has twice: only one of its rows could be stored, and nobody chose
 /// which.
 ///
-/// It keeps a hash of 64 bits for each key, and not the key. Bound: [#MAX_KEYS]; later keys are
-/// compared with those before them.
+/// It keeps a hash of 64 bits for each key, and not the key. Beyond [#MAX_HEAP_SLOTS] they are in a
+/// temporary file, of 16 to 32 bytes for each key.
 final class ImportDuplicateKeys {
-    /// Keys that are remembered, in 64 MiB.
-    static final int MAX_KEYS = 1 << 22;
+    /// 64 MiB.
+    static final int MAX_HEAP_SLOTS = 1 << 23;
 
     private static final int FIRST_SLOTS = 1 << 10;
 
     /// Open addressing; 0 is an empty slot. At most half of the slots are taken.
-    private long[] hashes = new long[FIRST_SLOTS];
+    private MemorySegment hashes = MemorySegment.ofArray(new long[FIRST_SLOTS]);
 
-    private int size;
+    private long size;
 
     /// Throws a [MalformedRow] if the key was there before.
-    void check(Bytes key, long line) {
+    void check(Bytes key, long line) throws IOException {
         long hash = hash(key);
-        int slot = slot(hashes, hash);
-        if (hashes[slot] == hash)
+        if (!add(hashes, hash))
             throw new MalformedRow(
                     line,
                     "the key "
                             + RowJson.writeKey(key)
                             + " again; choose a column with --key that tells all rows apart");
-        if (size == MAX_KEYS) return;
-        hashes[slot] = hash;
-        if (++size * 2 > hashes.length) grow();
+        if (++size * 2 > slots(hashes)) grow();
     }
 
-    private void grow() {
-        long[] more = new long[hashes.length * 2];
-        Arrays.stream(hashes)
-                .filter(hash -> hash != 0)
-                .forEach(hash -> more[slot(more, hash)] = hash);
+    private void grow() throws IOException {
+        MemorySegment more = allocate(2 * slots(hashes));
+        for (long slot = 0; slot < slots(hashes); slot++) {
+            long hash = hashes.getAtIndex(ValueLayout.JAVA_LONG, slot);
+            if (hash != 0) add(more, hash);
+        }
         hashes = more;
     }
 
-    /// Where the hash is, or would be.
-    private static int slot(long[] hashes, long hash) {
-        int slot = (int) (hash >>> 32) & (hashes.length - 1);
-        while (hashes[slot] != 0 && hashes[slot] != hash) slot = (slot + 1) & (hashes.length - 1);
-        return slot;
+    private static long slots(MemorySegment hashes) {
+        return hashes.byteSize() / Long.BYTES;
+    }
+
+    /// Returns false if the hash is there already.
+    private static boolean add(MemorySegment hashes, long hash) {
+        long mask = slots(hashes) - 1;
+        for (long slot = Long.rotateLeft(hash, 32) & mask; ; slot = (slot + 1) & mask) {
+            long found = hashes.getAtIndex(ValueLayout.JAVA_LONG, slot);
+            if (found == hash) return false;
+            if (found != 0) continue;
+            hashes.setAtIndex(ValueLayout.JAVA_LONG, slot, hash);
+            return true;
+        }
+    }
+
+    private static MemorySegment allocate(long slots) throws IOException {
+        if (slots <= MAX_HEAP_SLOTS) return MemorySegment.ofArray(new long[(int) slots]);
+        try (FileChannel file =
+                FileChannel.open(
+                        Files.createTempFile("capstan-keys", null),
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.DELETE_ON_CLOSE)) {
+            // In a sparse file, a full disk would show only as a fault of memory.
+            ByteBuffer zeros = ByteBuffer.allocate(1 << 20);
+            while (file.position() < slots * Long.BYTES) file.write(zeros.clear());
+            return file.map(FileChannel.MapMode.READ_WRITE, 0, slots * Long.BYTES, Arena.ofAuto());
+        }
     }
 
     /// Never 0.

@@ -130,7 +130,7 @@ final class JsonRows implements RowReader.Rows {
     }
 
     /// The object without the key's field is the value, written as JSON again.
-    private Optional<KeyValue> columns() {
+    private Optional<KeyValue> columns() throws IOException {
         String keyName = settings.key().orElseThrow();
         @Nullable String key = null;
         @Nullable String one = null;

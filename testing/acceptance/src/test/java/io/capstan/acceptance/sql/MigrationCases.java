@@ -193,6 +193,7 @@ abstract class MigrationCases {
                 REVOKE CONNECT ON DATABASE %1$s FROM PUBLIC;
                 GRANT CONNECT ON DATABASE %1$s TO visitor;
                 ALTER DATABASE %1$s SET TimeZone = 'Asia/Tokyo';
+                ALTER ROLE visitor IN DATABASE %1$s SET search_path = "$user", other;
                 SET ROLE keeper;
                 CREATE TABLE visits (at timestamptz PRIMARY KEY);
                 INSERT INTO visits VALUES ('2026-01-01 20:00+00'), ('infinity');
@@ -210,7 +211,11 @@ abstract class MigrationCases {
         assertThat(migrate(ExitCode.FAILED, "--once", "--no-compare"))
                 .contains("ALTER ROLE visitor BYPASSRLS", "affected by row-level security");
         target("ALTER ROLE visitor BYPASSRLS");
-        migrate(ExitCode.OK, "--switch", "--max-pause=60");
+        assertThat(migrate(ExitCode.OK, "--switch", "--max-pause=60"))
+                .contains("materialized views lack the last changes until");
+        String settings =
+                "SELECT string_agg(setconfig::text, '' ORDER BY setrole) FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase WHERE datname = current_database()";
+        assertThat(target(settings)).isEqualTo(source(settings));
         assertThat(target("TABLE total")).isEqualTo("2");
         String rights =
                 "SELECT (datdba::regrole, datacl)::text FROM pg_database WHERE datname = current_database()";
