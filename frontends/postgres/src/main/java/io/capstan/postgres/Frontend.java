@@ -7,7 +7,9 @@ import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,8 @@ final class Frontend implements SqlClient {
     private final BooleanSupplier preemption;
     private final Map<String, String> reportedParameters = new LinkedHashMap<>();
     private final Map<String, String> changedParameters = new LinkedHashMap<>();
+    private final List<Notice> loginNotices = new ArrayList<>();
+    private boolean isLoggedIn;
     private boolean copyingIn;
     private ClientEncoding encoding = ClientEncoding.UTF8;
 
@@ -39,8 +43,19 @@ final class Frontend implements SqlClient {
 
     @Override
     public void notice(Notice notice) {
+        if (!isLoggedIn) {
+            loginNotices.add(notice);
+            return;
+        }
         out.noticeResponse(notice);
         out.flush();
+    }
+
+    /// A client accepts no notice before AuthenticationOk.
+    void loggedIn() {
+        isLoggedIn = true;
+        loginNotices.forEach(out::noticeResponse);
+        loginNotices.clear();
     }
 
     @Override

@@ -112,6 +112,7 @@ public final class PostgresSession implements GatewaySession {
         SqlSession session = engine.open(request, frontend);
         messages = new MessageLoop(connection, in, out, frontend, session);
         out.authenticationOk();
+        frontend.loggedIn();
         frontend.reportParameters();
         out.backendKeyData(key);
         messages.endCycle();

@@ -51,6 +51,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -243,6 +244,11 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public Optional<PinnedKeyspace> pin(String name) {
         return PinnedTable.find(client, keyspaces, name);
+    }
+
+    @Override
+    public BooleanSupplier watchName(String keyspace) {
+        return keyspaces.call(() -> keyspaces.watchName(keyspace));
     }
 
     @Override

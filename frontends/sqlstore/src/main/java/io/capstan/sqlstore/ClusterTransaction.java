@@ -303,7 +303,7 @@ final class ClusterTransaction implements KvTransaction {
                     hasLocked = true;
                     return waiter.await(
                             new Lock(keyspace, keys, mode),
-                            () -> transaction.lockAsync(table, keys, clusterMode, policy));
+                            () -> transaction.lockRowsAsync(table, keys, clusterMode, policy));
                 });
         keys.forEach(key -> shards.lock(keyspace, key));
         return valuesOf(keys, locked.rows());

@@ -39,7 +39,9 @@ record CopyList(Table table, Bytes original) {
             Transaction transaction, StepWaiter waiter, Table table, Collection<Bytes> originals) {
         List<Bytes> keys = originals.stream().map(VersionCopy::listKey).toList();
         for (Row list :
-                waiter.await(transaction.lockAsync(table, keys, LockMode.SHARED, WaitPolicy.WAIT))
+                waiter.await(
+                                transaction.lockRowsAsync(
+                                        table, keys, LockMode.SHARED, WaitPolicy.WAIT))
                         .rows()
                         .values()) {
             VersionCopy.listedIn(list.value()).forEach(copy -> transaction.delete(table, copy));

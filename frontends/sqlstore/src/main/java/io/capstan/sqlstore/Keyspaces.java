@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,7 @@ public final class Keyspaces {
     private final ProtocolRegistry protocols;
     final LeaderWatches watches;
     final KnownVersion version;
+    private final DatabaseNames databases = new DatabaseNames();
     private volatile List<Keyspace> lastListed = List.of();
     private volatile Map<String, Table> tables = new ConcurrentHashMap<>();
 
@@ -83,8 +85,18 @@ public final class Keyspaces {
             forget();
             throw replaced(main);
         }
+        if (database == null && KeyspaceNames.belongsToSql(name))
+            databases.found(
+                    name,
+                    table.id(),
+                    () -> readCatalog(options -> client.catalog(options).copies()));
         known.put(name, table);
         return table;
+    }
+
+    BooleanSupplier watchName(String main) {
+        var _ = table(main);
+        return databases.watch(main);
     }
 
     private Table lookUp(String name) {
@@ -112,7 +124,9 @@ public final class Keyspaces {
         for (TableEntry table : all)
             cached.computeIfPresent(
                     table.name(), (_, known) -> known.id().equals(table.id()) ? null : known);
-        if (!cached.isEmpty()) forget();
+        if (cached.isEmpty()) return;
+        forget();
+        databases.retain(all);
     }
 
     List<Keyspace> all() {
@@ -233,7 +247,7 @@ public final class Keyspaces {
         long untilNanos =
                 client.runtime().monotonicNanos() + CapstanClient.DEFAULT_DEADLINE.toNanos();
         while (client.runtime().monotonicNanos() < untilNanos) {
-            int count = client.nodes().size();
+            int count = client.catalog(ReadOptions.DEFAULT).nodesTakingReplicas();
             if (count > 0) return count;
             client.runtime().sleep(POLL_INTERVAL);
         }

@@ -107,7 +107,7 @@ final class NodeLocks {
         var holder = new Holder(keys);
         var _ =
                 holder.transaction
-                        .lockAsync(table, keys.keys(), LockMode.SHARED, WaitPolicy.SKIP_LOCKED)
+                        .lockRowsAsync(table, keys.keys(), LockMode.SHARED, WaitPolicy.SKIP_LOCKED)
                         .whenComplete((locked, _) ->
                                 runtime.execute(() -> {
                                     answered(holder, locked);

@@ -35,6 +35,38 @@ class SwappedDatabaseTest extends SimulatedSqlCases {
                 .isGreaterThan(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "WITH (replication = quorum, shards = 1)"})
+    void anIdleSessionEndsInsteadOfUsingTheOther(String policy) {
+        SqlConnection operator = connect(1);
+        run(operator, "CREATE DATABASE shop", "CREATE DATABASE spare");
+        List<SqlConnection> idle = List.of(beside(operator, "shop"), beside(connect(2), "shop"));
+        for (String name : List.of("shop", "spare"))
+            run(beside(operator, name), "CREATE TABLE t (id int PRIMARY KEY) " + policy);
+        pass(3);
+        for (SqlConnection each : idle)
+            run(each.offeringOnLoop(), "CREATE TEMP TABLE own ()", "SELECT id FROM t WHERE id = 1");
+
+        run(
+                operator,
+                "ALTER DATABASE shop RENAME TO former",
+                "ALTER DATABASE spare RENAME TO shop");
+        pass(3);
+
+        for (SqlConnection each : idle) {
+            for (String sql : List.of("SELECT id FROM t WHERE id = 1", "INSERT INTO t VALUES (1)"))
+                assertThatThrownBy(() -> run(each, sql))
+                        .hasMessageContaining("terminating connection");
+            on(
+                    each.process(),
+                    () -> {
+                        each.close();
+                        return true;
+                    });
+            assertThat(run(beside(each, "shop"), "TABLE t")).isEmpty();
+        }
+    }
+
     private SqlConnection beside(SqlConnection other, String database) {
         return on(
                 other.process(),

@@ -13,6 +13,7 @@ import io.capstan.client.net.Directories;
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Placement;
@@ -29,6 +30,8 @@ import io.capstan.node.control.TableCreation;
 import io.capstan.node.control.copy.CopyableTables;
 import io.capstan.server.postgres.KeyspaceConversion;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sqlstore.SqlTableNames;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -91,12 +94,12 @@ final class TableAlterCommand implements Callable<Integer> {
             if (!flags.given().isEmpty() || dryRun)
                 throw server.usage(
                         "--placement and --leader-preference need a command of their own, without --dry-run and the options of the policy");
-            return server.withClient(
-                    terminal, "repeat the command", client -> place(client, placement));
-        }
-        if (flags.given().isEmpty())
+        } else if (flags.given().isEmpty())
             throw server.usage("name an option to change, such as --replicas 5");
         try {
+            if (!placement.isEmpty())
+                return server.withClient(
+                        terminal, "repeat the command", client -> place(client, placement));
             return server.withClient(
                     terminal, "repeat the command to wait for the change", this::alter);
         } catch (SqlException failure) {
@@ -110,7 +113,16 @@ final class TableAlterCommand implements Callable<Integer> {
 
     private int place(CapstanClient client, SortedMap<String, String> options) {
         TableEntry table = client.table(name).entry();
-        new ClusterPlacements(client).place(name, options);
+        noteTablesThatStay(client);
+        // SQL's statements stay within a region only if its own catalog has the placement too.
+        if (KeyspaceNames.databaseOf(name).isPresent()
+                && !KeyspaceNames.isShared(name)
+                && table.policy().has(Trait.TRANSACTIONS)
+                && !KeyspaceNames.isDirectory(name)) {
+            var _ = KeyspaceConversion.run(client, name, options, _ -> {});
+        } else {
+            new ClusterPlacements(client).place(name, options);
+        }
         ClusterCatalog catalog = client.catalog(ReadOptions.DEFAULT);
         terminal.out()
                 .println(
@@ -125,6 +137,20 @@ final class TableAlterCommand implements Callable<Integer> {
                                 ? "note: the balancer moves replicas and leaders in the background; see capstan balance --explain"
                                 : "note: nothing moves while balancing is paused; to continue, run: capstan balance resume");
         return ExitCode.OK;
+    }
+
+    private void noteTablesThatStay(CapstanClient client) {
+        if (!KeyspaceNames.belongsToSql(name)) return;
+        List<TableEntry> others =
+                client.tables().stream()
+                        .filter(table -> table.name().startsWith(name + "."))
+                        .toList();
+        for (TableEntry table : SqlTableNames.renamed(client, others))
+            terminal.err()
+                    .println(
+                            "warning: "
+                                    + table.name()
+                                    + " has shards of its own, and keeps its placement; change that with ALTER TABLE");
     }
 
     private int alter(CapstanClient client) {
@@ -198,7 +224,8 @@ final class TableAlterCommand implements Callable<Integer> {
             throw CapstanException.refused(
                     ErrorCode.SYSTEM_TABLE, "the system table cannot be altered");
         Optional<Outcome.Refused> refusal =
-                TableCreation.nodeCountRefusal(policy, client.nodes().size());
+                TableCreation.nodeCountRefusal(
+                        policy, client.catalog(ReadOptions.DEFAULT).nodesTakingReplicas());
         if (refusal.isPresent())
             throw CapstanException.refused(refusal.get().code(), refusal.get().message());
         return new TableEntry(old.id(), old.name(), policy);

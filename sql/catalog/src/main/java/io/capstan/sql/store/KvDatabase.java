@@ -14,6 +14,7 @@ import io.capstan.sql.notification.Inbox;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,12 @@ public interface KvDatabase {
     /// The keyspace that has this name now, if any. Later calls of the other methods no longer use
     /// an earlier one.
     Optional<PinnedKeyspace> pin(String name);
+
+    /// Returns a test of whether the node has since found another keyspace under this name. The
+    /// test never waits, and is true before anything of that keyspace is read.
+    default BooleanSupplier watchName(String keyspace) {
+        return () -> false;
+    }
 
     /// All keyspaces that users may access, as they are now.
     List<Keyspace> keyspaces();

@@ -27,6 +27,7 @@ import io.capstan.sql.store.WaitLimit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -194,5 +195,10 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     public @Nullable KvDirectRead readDirectly(
             String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
         return store.readDirectly(keyspace, catalogVersion, request, limit);
+    }
+
+    @Override
+    public BooleanSupplier watchName(String keyspace) {
+        return store.watchName(keyspace);
     }
 }

@@ -86,8 +86,7 @@ record DirectoryTables(SchemaEdit edit) {
                 isNew
                         ? written.ofNewPolicy(edit.protocols())
                         : PolicyOptions.toOptions(store().policy(from));
-        Placement placement =
-                isNew ? written.change(Placement.NONE) : store().shards().placement(from);
+        Placement placement = isNew ? written.newPlacement(edit) : store().shards().placement(from);
         var keyspace =
                 new Keyspace(
                         KeyspaceNames.ofDirectory(edit.database().name(), edit.newId()),

@@ -129,6 +129,14 @@ record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPl
         };
     }
 
+    /// A new table stays where its database is confined to, unless it names a placement itself.
+    Placement newPlacement(SchemaEdit edit) {
+        if (ofPlacement.containsKey(Placement.PLACES)) return change(Placement.NONE);
+        Placement ofDatabase =
+                edit.database().store().shards().placement(edit.database().keyspace());
+        return change(ofDatabase.places().isEmpty() ? Placement.NONE : ofDatabase);
+    }
+
     /// What these options make of a placement.
     Placement change(Placement before) {
         return switch (before.with(ofPlacement)) {

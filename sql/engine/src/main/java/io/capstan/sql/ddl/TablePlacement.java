@@ -30,7 +30,10 @@ record TablePlacement(SchemaEdit edit) {
         TableOptions options = TableOptions.of(texts);
         PolicyCheck.Accepted accepted = options.newPolicy(edit.protocols());
         TablePolicy policy = accepted.policy();
-        Placement placement = options.change(Placement.NONE);
+        boolean isOrdinary =
+                options.change(Placement.NONE).isNone()
+                        && (texts.isEmpty() || policy.equals(policyOf(List.of())));
+        Placement placement = isOrdinary ? Placement.NONE : options.newPlacement(edit);
         accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
         TableOptions.StoredPolicy stored = options.stored(edit);
         if (!stored.keyspace(newName(oid, false)).hasCells()

@@ -98,6 +98,7 @@ public final class Engine {
                         catalogs,
                         deadline,
                         environment::unixMicros);
+        StoreErrors.run(database::connect);
         roles.connect(database, keyspaces);
         settings.start(new TokenSetting(store.replicas(), database.reads()));
         var context =
@@ -117,6 +118,9 @@ public final class Engine {
         var defaults = new ConnectionDefaults(context);
         StoreErrors.run(() -> defaults.load(keyspaces));
         StoreErrors.run(() -> new RoleCommands(context).requireFreeConnection());
+        if (settings.isDumping())
+            StoreErrors.run(
+                    () -> DumpOmissions.warnings(database, keyspaces).forEach(settings::notice));
         activity.follow(context.state().tableLocks());
         directory.register(activity);
         context.statistics().counters().add(DatabaseCounters.Counter.SESSIONS, 1);

@@ -109,7 +109,9 @@ public final class Restores {
         try {
             connection = run.connect(process, DATABASE);
         } catch (SqlException failure) {
-            if (failure.state() == SqlState.INVALID_CATALOG_NAME) return; // between the two renames
+            if (failure.state() == SqlState.INVALID_CATALOG_NAME
+                    || failure.state() == SqlState.ADMIN_SHUTDOWN)
+                return; // between the two renames
             throw failure;
         }
         SqlAttempt.run(
@@ -117,6 +119,7 @@ public final class Restores {
                 connection,
                 attempt -> {
                     attempt.allow(SqlState.UNDEFINED_TABLE);
+                    attempt.allow(SqlState.ADMIN_SHUTDOWN);
                     attempt.allow(SqlState.INVALID_CATALOG_NAME);
                     attempt.begin();
                     attempt.execute("INSERT INTO notes (value) VALUES ($1)", run.nextNumber());
@@ -170,6 +173,8 @@ public final class Restores {
         run.trace("the restore has changed " + rows + " rows");
         run.mark(SqlMark.RESTORED);
         if (!restoresCopy) return;
+        connections.clear(); // the swap ends them
+
         swapStatements.add("ALTER DATABASE " + DATABASE + " RENAME TO old" + target);
         swapStatements.add("ALTER DATABASE " + target + " RENAME TO " + DATABASE);
         swapStatements.add("DROP DATABASE old" + target);

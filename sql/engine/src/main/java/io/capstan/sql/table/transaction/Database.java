@@ -4,7 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -67,6 +70,8 @@ public final class Database {
     private final TemporaryObjects temporary = new TemporaryObjects();
     private final ReadSession reads = new ReadSession();
     final ReadableKeyspaces readable;
+    private BooleanSupplier isReplaced = () -> false;
+    private SqlCatalog lastCached = SqlCatalog.INITIAL;
     private long publishedVersion = -1;
     private LocalSequences.Change unannounced = LocalSequences.Change.NONE;
     private int knownClusterVersion;
@@ -131,12 +136,32 @@ public final class Database {
 
     /// The newest catalog known without a read. It may be out of date.
     public SqlCatalog cachedCatalog() {
-        return cache.get(name);
+        SqlCatalog newest = cache.get(name);
+        if (!isReplaced.getAsBoolean()) lastCached = newest;
+        return lastCached;
+    }
+
+    /// Ties the session to the database that has its name now. It never gets the catalog of a later
+    /// one.
+    public void connect() {
+        isReplaced = store.watchName(keyspace);
+        var _ = cachedCatalog();
+    }
+
+    /// Ends a session whose database has lost its name. Its client connects anew, as after
+    /// PostgreSQL's `DROP DATABASE … WITH (FORCE)`.
+    private void requireNotReplaced() {
+        if (isReplaced.getAsBoolean())
+            throw SqlErrors.of(
+                    SqlState.ADMIN_SHUTDOWN,
+                    "terminating connection because database \"%s\" was dropped or was replaced by another of that name",
+                    name);
     }
 
     /// A catalog that is new enough for tables without transactions. It seldom needs a request, and
     /// never a leader.
     public SqlCatalog recentCatalog() {
+        requireNotReplaced();
         if (new CatalogLeases(this).recentVersion() <= cachedCatalog().version())
             return cachedCatalog();
         waitLimit.requireThread();
@@ -275,6 +300,7 @@ public final class Database {
     /// For all transactions that use the rows of tables.
     KvTransaction begin(
             Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
+        requireNotReplaced();
         return new PartitionedTransaction(store.begin(isolation, readOnly, level, limit));
     }
 
@@ -285,6 +311,7 @@ public final class Database {
 
     /// The catalog whose version row has this value in the transaction's snapshot.
     SqlCatalog readCatalog(KvTransaction transaction, @Nullable Bytes versionRow) {
+        requireNotReplaced();
         Optional<SqlCatalog> advanced =
                 new CatalogHistory(this, transaction)
                         .advance(cachedCatalog(), StoredCatalog.version(versionRow));
@@ -293,6 +320,7 @@ public final class Database {
     }
 
     SqlCatalog loadCatalog(Function<KvScan, KvPage> source, @Nullable Bytes versionRow) {
+        requireNotReplaced();
         if (versionRow == null) return SqlCatalog.INITIAL;
         SqlCatalog cached = cachedCatalog();
         if (cached.version() == StoredCatalog.version(versionRow)) return cached;
@@ -346,6 +374,7 @@ public final class Database {
 
     /// [KvDatabase#getAndUpdate] for a row of the catalog's keyspace, repeated in the same way.
     @Nullable Bytes getAndUpdate(Bytes key, Function<@Nullable Bytes, Bytes> change) {
+        requireNotReplaced();
         return repeat(() ->
                         Optional.ofNullable(store.getAndUpdate(keyspace, key, change, waitLimit)))
                 .orElse(null);

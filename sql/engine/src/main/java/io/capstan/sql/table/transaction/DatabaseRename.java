@@ -33,7 +33,7 @@ import java.util.TreeMap;
 /// Invariant: a session never loads a catalog that records another name than its own. Say `shop`
 /// has become `old`, and a session on `shop` finds that name. It looks `shop` up anew. If that is
 /// still this database, step 2 was interrupted, and the session finishes it. If not, its node had
-/// cached the name, and the session goes on with whatever is named `shop` now.
+/// cached the name, and the session ends ([Database#connect]).
 public final class DatabaseRename {
     /// A connection creates a built-in database anew; so often the rename removes it again.
     private static final int MAX_ATTEMPTS = 5;

@@ -1,0 +1,37 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvShards;
+import io.capstan.sql.table.transaction.Database;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What `pg_dump` cannot carry, because SQL has no statement for it. Without `--verbose` it prints
+/// only the warnings that come while it connects.
+final class DumpOmissions {
+    private DumpOmissions() {}
+
+    static List<Notice> warnings(Database database, List<Keyspace> keyspaces) {
+        List<String> omitted = new ArrayList<>();
+        for (Keyspace table : keyspaces)
+            if (!KeyspaceNames.belongsToSql(table.name()) && !table.isOfGateway())
+                omitted.add("the key-value table \"" + table.name() + "\"");
+        KvShards shards = database.store().shards();
+        if (!shards.placement(database.keyspace()).options().isEmpty())
+            omitted.add("the placement of database \"" + database.name() + "\"");
+        for (TableDefinition table : database.newestCatalogOf(database.name()).tablesWithPolicy())
+            if (table.storage().isDirectory()
+                    && shards.hasPlacedPartitions(table.storage().keyspace().name()))
+                omitted.add("the placements of the partitions of \"" + table.name() + "\"");
+        return omitted.stream()
+                .map(what ->
+                        Notice.warning(
+                                SqlState.WARNING,
+                                "a dump lacks " + what + "; capstan backup create saves that too"))
+                .toList();
+    }
+}
