@@ -8,10 +8,12 @@ import io.capstan.backup.cluster.DatabaseLease;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
+import io.capstan.backup.format.ChangeLog;
 import io.capstan.backup.format.EncryptedLocation;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.NontransactionalRows;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
@@ -42,6 +44,7 @@ import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.MemoryLocation;
 import io.capstan.sqlsim.sink.SimulatedJobs;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -399,7 +402,9 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
         pass(30);
         run(sql, "DELETE FROM baskets");
         pass(6);
-        assertThat(restore(restoreShown(), "capstan").keptTables()).hasSize(1);
+        Moment moment = restoreShown();
+        run(sql, "ALTER TABLE baskets SET (version_age = '1h')");
+        assertThat(restore(moment, "capstan").keptTables()).hasSize(1);
         assertThat(run(sql, "SELECT n FROM baskets")).isEmpty();
     }
 
@@ -529,5 +534,53 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
                                     .damage())
                     .isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lost segment", "damaged segment", "damaged rows"})
+    void aBadFileHoldsBackTheShownMomentUntilANewBackup(String fault) {
+        String file =
+                fault.endsWith("rows")
+                        ? new Backups(files)
+                                .find(Backups.LATEST)
+                                .requireManifest()
+                                .files()
+                                .getFirst()
+                                .name()
+                        : new ChangeLog(files).newest().orElseThrow();
+        HybridTime before = now();
+        stored.delete(file);
+        if (fault.startsWith("damaged")) stored.write(file, new byte[99]);
+        refused = name -> !name.startsWith("log-");
+        pass(35);
+        assertThat(job().checkpoint().reached()).isLessThan(before);
+
+        refused = _ -> false;
+        pass(40);
+        requireRecent();
+        restoreShown();
+        assertThat(job().problem()).contains(file);
+    }
+
+    @Test
+    void aBackupOfThePastNamesTheTablesThatDoNotGoBack() {
+        createBaskets();
+        pass(2);
+        Optional<Instant> at = Optional.of(Instant.ofEpochMilli(now().millis() - 1_000));
+
+        Manifest past =
+                on(
+                        sql.process(),
+                        () ->
+                                new BackupJob(
+                                                sql.process().client(),
+                                                new MemoryLocation(),
+                                                new Progress(0, _ -> {}))
+                                        .run(TableSelection.ALL, Optional.empty(), at));
+
+        assertThat(past.gaps())
+                .singleElement()
+                .asString()
+                .contains("capstan/public/baskets keeps no old versions");
     }
 }

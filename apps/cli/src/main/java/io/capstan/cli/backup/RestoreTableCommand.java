@@ -13,6 +13,7 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.sql.TableTransfer;
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.node.Protocols;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -133,7 +134,7 @@ final class RestoreTableCommand implements Callable<Integer> {
         String temporary =
                 TemporaryDatabase.NAME_PREFIX
                         + HexFormat.of().toHexDigits((int) client.runtime().randomLong());
-        int nodes = client.nodes().size();
+        int nodes = client.catalog(ReadOptions.DEFAULT).nodesTakingReplicas();
         boolean fits =
                 extract.tables().stream()
                         .allMatch(each ->
@@ -162,7 +163,12 @@ final class RestoreTableCommand implements Callable<Integer> {
             TableTransfer.Result result;
             try (var _ = new DatabaseLease(client, KeyspaceNames.ofDatabase(temporary))) {
                 var _ = RateOption.showing(progress, terminal, job::run);
-                result = copy.from(temporary, extract.catalog(), extract.table());
+                result =
+                        copy.from(
+                                temporary,
+                                extract.catalog(),
+                                extract.table(),
+                                text -> terminal.err().println("warning: " + text));
             }
             terminal.out()
                     .printf(
@@ -173,7 +179,7 @@ final class RestoreTableCommand implements Callable<Integer> {
                             source.manifest().instant());
             terminal.err()
                     .println(
-                            "note: the new table is yours, and has no foreign keys, triggers, grants or row security");
+                            "note: the new table is yours, and has no foreign keys, triggers or grants");
             if (!result.omitted().isEmpty())
                 terminal.err().println("note: this brings back its foreign keys and triggers:");
             result.omitted().forEach(statement -> terminal.err().println("  " + statement + ";"));

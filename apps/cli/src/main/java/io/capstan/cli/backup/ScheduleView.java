@@ -29,21 +29,25 @@ public record ScheduleView(
         boolean hasNontransactionalTables,
         Optional<Instant> stalledSince) {
     static List<ScheduleView> all(CapstanClient client) {
-        return new StandingJobs(client)
-                .list(BackupSchedule.KIND).stream()
-                        .map(each ->
-                                new ScheduleView(
-                                        each,
-                                        BackupSchedule.of(each.job()),
-                                        BackupState.of(each.job()),
-                                        Snapshot.clusterTime(client),
-                                        client.tables().stream()
-                                                .anyMatch(table ->
-                                                        !table.id().equals(TableId.SYSTEM)
-                                                                && !table.policy()
-                                                                        .has(Trait.TRANSACTIONS)),
-                                        new ClusterJobs(client).standstills().ofJob(each.jobId())))
-                        .toList();
+        List<StandingJobs.Status> schedules = new StandingJobs(client).list(BackupSchedule.KIND);
+        if (schedules.isEmpty()) return List.of();
+        HybridTime now = Snapshot.clusterTime(client);
+        boolean hasNontransactional =
+                client.tables().stream()
+                        .anyMatch(table ->
+                                !table.id().equals(TableId.SYSTEM)
+                                        && !table.policy().has(Trait.TRANSACTIONS));
+        Standstills standstills = new ClusterJobs(client).standstills();
+        return schedules.stream()
+                .map(each ->
+                        new ScheduleView(
+                                each,
+                                BackupSchedule.of(each.job()),
+                                BackupState.of(each.job()),
+                                now,
+                                hasNontransactional,
+                                standstills.ofJob(each.jobId())))
+                .toList();
     }
 
     /// For `capstan status`, which must also work in a cluster without a majority.

@@ -109,6 +109,7 @@ public final class TableRestoreCommand implements Callable<Integer> {
             Manifest past = copyPast(client, target);
             job = RestoreJob.prepare(client, target, past.tables(), options(), progress);
 
+            past.gaps().forEach(gap -> terminal.err().println("warning: " + gap.text()));
             job.warnings().forEach(text -> terminal.err().println("warning: " + text));
             if (newName.isEmpty())
                 consent.require(RateOption.showing(progress, terminal, job::preview), terminal);

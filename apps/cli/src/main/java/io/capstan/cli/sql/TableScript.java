@@ -1,5 +1,6 @@
 package io.capstan.cli.sql;
 
+import io.capstan.backup.job.TableExtract;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -54,6 +57,13 @@ final class TableScript {
             FROM pg_constraint WHERE contype = 'f' AND (conrelid = %1$s OR confrelid = %1$s)
             UNION ALL SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE tgrelid = %1$s AND NOT tgisinternal AND tgenabled <> 'D'
             ORDER BY 1\
+            """;
+
+    private static final String ROW_SECURITY =
+            """
+            SELECT action || ' ROW LEVEL SECURITY' FROM pg_class,
+                   LATERAL (VALUES ('ENABLE', relrowsecurity), ('FORCE', relforcerowsecurity)) flags (action, is_set)
+             WHERE oid = %s AND is_set\
             """;
 
     private final ShellConnection source;
@@ -216,7 +226,39 @@ final class TableScript {
             statements.add(
                     "SELECT setval(" + literal(each.getValue().toString()) + ", " + state + ")");
         }
+        askAboutTable(ROW_SECURITY)
+                .forEach(action -> statements.add("ALTER TABLE " + name + " " + action));
         return statements;
+    }
+
+    List<String> policies() throws SQLException {
+        return ask(
+                source,
+                """
+                SELECT 'CREATE POLICY ' || quote_ident(policyname) || ' ON ' || %s || ' AS ' || permissive || ' FOR ' || cmd
+                       || ' TO ' || (SELECT string_agg(quote_ident(r), ', ') FROM unnest(roles) r)
+                       || coalesce(' USING (' || qual || ')', '') || coalesce(' WITH CHECK (' || with_check || ')', '')
+                  FROM pg_policies WHERE schemaname = %s AND tablename = %s ORDER BY policyname\
+                """
+                        .formatted(
+                                literal(name.toString()),
+                                literal(catalog.schema(table.schemaOid()).name()),
+                                literal(table.name())));
+    }
+
+    /// The oids of the saved large objects that its rows name.
+    Set<String> largeObjects() throws SQLException {
+        Set<String> oids = new TreeSet<>();
+        for (TableColumn column : TableExtract.columnsOfOids(table))
+            oids.addAll(
+                    ask(
+                            source,
+                            "SELECT oid FROM pg_largeobject_metadata WHERE oid IN (SELECT %s(%s) FROM %s)"
+                                    .formatted(
+                                            column.type().isArray() ? "unnest" : "",
+                                            Identifiers.quote(column.name()),
+                                            nameOf(table))));
+        return oids;
     }
 
     private String constraint(IndexDefinition index) throws SQLException {
@@ -248,7 +290,7 @@ final class TableScript {
         return ask(source, query.formatted(table.oid()));
     }
 
-    private static List<String> ask(ShellConnection connection, String query) throws SQLException {
+    static List<String> ask(ShellConnection connection, String query) throws SQLException {
         List<String> values = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(query)) {

@@ -9,11 +9,12 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Consumer;
 import org.postgresql.copy.CopyIn;
 import org.postgresql.copy.CopyOut;
 
 /// Copies a table from one database into a new table of another, in one transaction: its columns,
-/// rows, sequences, checks, keys and indexes.
+/// rows, sequences, checks, keys, indexes, row security and large objects.
 public final class TableTransfer implements AutoCloseable {
     /// Values keep all digits, and no row is hidden silently.
     private static final String SETTINGS =
@@ -58,7 +59,8 @@ public final class TableTransfer implements AutoCloseable {
     }
 
     /// `catalog` is that of the source.
-    public Result from(String database, SqlCatalog catalog, TableDefinition table)
+    public Result from(
+            String database, SqlCatalog catalog, TableDefinition table, Consumer<String> warnings)
             throws SQLException {
         try (var source = new ShellConnection(url.withDatabase(database), login)) {
             // Definitions then name their schemas. The target keeps its path for the functions of
@@ -76,8 +78,33 @@ public final class TableTransfer implements AutoCloseable {
                             source.copyManager().copyOut(script.copyOut()),
                             target.copyManager().copyIn(script.copyIn()));
             for (String statement : after) run(target, statement);
+            createPolicies(script.policies(), warnings);
+            for (String oid : script.largeObjects())
+                if (!new LargeObjectTransfer(source, target).copy(oid))
+                    warnings.accept(
+                            "large object "
+                                    + oid
+                                    + " keeps its present content, which differs from the saved one; --into another database gets that");
             run(target, "COMMIT");
             return new Result(rows, omitted);
+        }
+    }
+
+    /// All or none: without a restrictive policy, the others would show too much.
+    private void createPolicies(List<String> policies, Consumer<String> warnings)
+            throws SQLException {
+        if (policies.isEmpty()) return;
+        run(target, "SAVEPOINT policies");
+        try {
+            for (String policy : policies) run(target, policy);
+        } catch (SQLException refused) {
+            run(target, "ROLLBACK TO policies");
+            warnings.accept(
+                    "the table gets no policies, so its row security hides all rows: "
+                            + refused.getMessage()
+                            + ". Adapt and run:\n  "
+                            + String.join(";\n  ", policies)
+                            + ";");
         }
     }
 

@@ -92,10 +92,14 @@ public record ChangeLog(BackupLocation target) {
                 .iterator();
     }
 
-    /// Deletes the hours that have ended by this time.
-    public void deleteBefore(HybridTime time) {
+    /// Deletes the hours that begin after the first time, if any, and have ended by the second.
+    public void deleteBetween(Optional<HybridTime> after, HybridTime time) {
+        String kept = after.map(ChangeLog::folder).orElse("");
         List<String> old =
-                folders().stream().filter(folder -> folder.compareTo(folder(time)) < 0).toList();
+                folders().stream()
+                        .filter(folder ->
+                                folder.compareTo(kept) > 0 && folder.compareTo(folder(time)) < 0)
+                        .toList();
         if (!old.isEmpty() && target.exists(HEAD)) target.delete(HEAD);
         for (String folder : old) target.files(folder).stream().sorted().forEach(target::delete);
     }

@@ -6,7 +6,7 @@ import io.capstan.backup.BackupException;
 public final class DamagedFileException extends BackupException {
     private static final long serialVersionUID = 1L;
 
-    DamagedFileException(String name, String problem) {
+    public DamagedFileException(String name, String problem) {
         super("%s is damaged: %s", name, problem);
     }
 }

@@ -14,7 +14,7 @@ public record DataFile(String backup, long number, int sizeBytes, Bytes checksum
     }
 
     /// The verified content.
-    byte[] read(BackupLocation target) {
+    public byte[] read(BackupLocation target) {
         byte[] content =
                 target.read(name(), sizeBytes + 1)
                         .orElseThrow(() -> new DamagedFileException(name(), "it is missing"));

@@ -1,6 +1,6 @@
 package io.capstan.backup.format;
 
-/// What a backup lacks, or may lack, because replicas did not answer.
+/// What a backup lacks, or may lack, because replicas did not answer or keep no old versions.
 ///
 /// @param table the name by which users select it
 /// @param isLeftOut whether the backup has nothing of it

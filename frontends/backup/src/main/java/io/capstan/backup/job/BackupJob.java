@@ -31,9 +31,12 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.kernel.cell.RestoreMark;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.layout.StoredTableNames;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +44,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Creates one backup. A pass compares a snapshot with what is saved so far, and saves the
@@ -155,7 +157,7 @@ public final class BackupJob {
         for (SavedTable table : since.map(Manifest::tables).orElse(List.of()))
             if (table.layers().size() < MAX_LAYERS) saved.put(table.name(), table);
         Snapshot snapshot = snapshot(selection, at);
-        reportExceptions(snapshot, at.isPresent());
+        reportExceptions(snapshot);
         try (BackupWriter writer = begin(snapshot)) {
             for (pass = 1; ; pass++) {
                 Optional<String> problem;
@@ -181,13 +183,15 @@ public final class BackupJob {
             leaveOutUnusable(snapshot, selection, at);
             boolean isOfAll = selection.equals(TableSelection.ALL);
             if (isOfAll) saveUsers(writer);
+            List<Gap> gaps = new ArrayList<>(leftOut.values());
+            gaps.addAll(snapshot.gaps());
+            if (at.isPresent()) gaps.addAll(takenAsOfNow(snapshot));
             var backup =
                     new Manifest(
                             writer.id(),
                             snapshot.time(),
                             List.copyOf(saved.values()),
-                            Stream.concat(leftOut.values().stream(), snapshot.gaps().stream())
-                                    .toList(),
+                            gaps,
                             isOfAll
                                     ? SavedSettings.of(client, progress::notice).values()
                                     : Map.of());
@@ -225,7 +229,7 @@ public final class BackupJob {
         leftOut.put(gap.table(), gap);
     }
 
-    private void reportExceptions(Snapshot snapshot, boolean isTimeChosen) {
+    private void reportExceptions(Snapshot snapshot) {
         for (TableEntry table : snapshot.tables()) {
             if (snapshot.isPointInTime(table)) continue;
             if (Snapshot.omitsRows(table))
@@ -236,15 +240,31 @@ public final class BackupJob {
                 progress.notice(
                         table.name()
                                 + " is not saved as of one time: that needs cluster version 4");
-            else if (isTimeChosen)
-                progress.notice(
-                        table.name()
-                                + " is taken as it is now: "
-                                + (table.policy().has(Trait.IN_MEMORY)
-                                        ? "memory"
-                                        : table.policy().replication())
-                                + " tables keep no old versions");
         }
+    }
+
+    /// Every restore of a backup of the past repeats these before it acts.
+    private List<Gap> takenAsOfNow(Snapshot snapshot) {
+        Map<String, String> sqlNames = new TreeMap<>();
+        for (SavedTable table : saved.values())
+            if (SavedSqlCatalog.isIn(table.name()))
+                sqlNames.putAll(
+                        StoredTableNames.of(
+                                KeyspaceNames.databaseOf(table.name()).orElseThrow(),
+                                SavedSqlCatalog.read(table.read(target), table.name()).catalog()));
+        return snapshot.tables().stream()
+                .filter(table ->
+                        saved.containsKey(table.name())
+                                && !snapshot.isPointInTime(table)
+                                && !Snapshot.omitsRows(table))
+                .map(table ->
+                        new Gap(
+                                TableSelection.nameFor(table),
+                                false,
+                                sqlNames.getOrDefault(table.name(), table.name())
+                                        + " keeps no old versions, and does not go back: it has its rows of "
+                                        + Instant.ofEpochMilli(client.runtime().wallMillis())))
+                .toList();
     }
 
     /// Returns why another pass is needed.

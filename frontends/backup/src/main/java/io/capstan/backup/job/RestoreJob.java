@@ -1,15 +1,12 @@
 package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
-import io.capstan.backup.cluster.CurrentRows;
-import io.capstan.backup.cluster.RedisDatabase;
 import io.capstan.backup.cluster.RestoredPartitions;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.TableWriter;
 import io.capstan.backup.cluster.UndoHolds;
-import io.capstan.backup.cluster.UndoPoint;
 import io.capstan.backup.format.SavedPlacement;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
@@ -18,23 +15,14 @@ import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
-import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
-import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.version.ConflictRule;
-import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.kernel.program.Deadline;
-import io.capstan.kernel.program.LoadingMark;
-import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StoredCatalog;
-import io.capstan.sql.layout.VersionCopy;
-import io.capstan.sql.store.Keyspace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +37,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Makes tables of a cluster equal to saved ones. It writes only differences and keeps no state, so
@@ -63,8 +50,6 @@ import java.util.stream.Stream;
 /// 4. Before it changes a row, each [Undo] is known; together they bring back all that it replaces.
 public final class RestoreJob {
 
-    private static final String CQL = "cql.*";
-
     /// How far a timestamp can be ahead of another node's clock, at the default `clock.max_error`.
     private static final Duration CLOCK_LEAD = Duration.ofMillis(750);
 
@@ -73,25 +58,21 @@ public final class RestoreJob {
     private final RestoreOptions options;
     private final Progress progress;
 
-    // All by their names in the cluster.
-    private final Map<String, TableEntry> existing;
-    private final Map<String, SavedTable> tables = new TreeMap<>(GatewayRestore.ORDER);
-    private final Map<String, TablePlan> plans = new TreeMap<>();
-    private final Map<String, DatabaseRestore> databases = new TreeMap<>();
+    private final RestoreScope scope;
+    private final KeptTables kept;
 
     /// The state that each database of Redis had before its rows were checked, if any.
     private final Map<String, Bytes> checkedStates = new TreeMap<>();
 
     private final PlacementRestore placements;
     private final List<String> warnings = new ArrayList<>();
-    private final List<String> keptTables = new ArrayList<>();
+
     private final RestoreChanges changes = new RestoreChanges();
     private final Set<String> created = new TreeSet<>();
     private long writtenRows;
     private boolean isIncomplete;
     private boolean givesUpUndo;
     private boolean savesAllForUndo;
-    private boolean keepsEqualTable;
 
     /// Whether it has begun to change rows, or was cancelled.
     private final AtomicBoolean isDecided = new AtomicBoolean();
@@ -105,7 +86,8 @@ public final class RestoreJob {
         this.target = target;
         this.options = options;
         this.progress = progress;
-        existing = existingTables();
+        scope = new RestoreScope(client, target, progress, existingTables());
+        kept = new KeptTables(client, scope, options);
         placements = new PlacementRestore(client, options.skipPlacement());
     }
 
@@ -117,17 +99,17 @@ public final class RestoreJob {
             Progress progress) {
         options.checkNames(tables);
         RestoreJob job = new RestoreJob(client, target, options, progress);
-        int nodes = client.nodes().size();
+        int nodes = client.catalog(ReadOptions.DEFAULT).nodesTakingReplicas();
         if (nodes == 0) throw new BackupException("the cluster is still being created; try again");
         for (SavedTable table : tables)
             if (!GatewayRestore.staysAsItIs(table)
                     && KeyspaceNames.draftedAtMicros(table.name()).isEmpty())
-                job.tables.put(options.newName(table.name()), table);
-        new TreeMap<>(job.tables).forEach(job::addDatabase);
+                job.scope.tables.put(options.newName(table.name()), table);
+        new TreeMap<>(job.scope.tables).forEach(job::addDatabase);
         if (options.replace() && options.nontransactional() != NontransactionalRows.REPLACE)
-            job.keepNontransactionalRows();
+            job.kept.choose();
         job.removeTablesThatStay();
-        job.tables.forEach((name, saved) -> job.check(name, saved, nodes));
+        job.scope.tables.forEach((name, saved) -> job.check(name, saved, nodes));
         if (!options.replace())
             for (String name : job.surplusTables())
                 if (!GatewayTables.isOwnName(name)) throw job.hasOtherData(name);
@@ -145,104 +127,30 @@ public final class RestoreJob {
         StoredCatalog catalog = SavedSqlCatalog.read(saved.read(target), name);
         if (catalog.isTemporary() || catalog.isBeingCreated()) {
             warnings.add(saved.name() + " is left out: a restore was still creating or using it");
-            tables.keySet().removeIf(other -> TableSelection.nameFor(other).equals(name));
+            scope.tables.keySet().removeIf(other -> TableSelection.nameFor(other).equals(name));
             return;
         }
-        databases.put(
+        scope.databases.put(
                 name,
-                new DatabaseRestore(client, catalog, tables.keySet(), existing.containsKey(name)));
-    }
-
-    private Optional<DatabaseRestore> databaseOf(String table) {
-        return Optional.ofNullable(databases.get(TableSelection.nameFor(table)));
-    }
-
-    private void keepNontransactionalRows() {
-        for (DatabaseRestore database : databases.values())
-            database.keep(options.nontransactional(), this::stays)
-                    .forEach(name -> keptTables.add(database.shownName(name)));
-        for (String name : List.copyOf(tables.keySet()))
-            if (databaseOf(name).isEmpty() && !isOfCql(name) && stays(name)) {
-                tables.remove(name);
-                keptTables.add(name);
-            }
-        if (cqlStays()) {
-            tables.keySet().removeIf(this::isOfCql);
-            keptTables.add(CQL);
-        }
-    }
-
-    private boolean stays(String name) {
-        TableEntry table = existing.get(name);
-        SavedTable saved = Objects.requireNonNull(tables.get(name));
-        if (table == null
-                || table.policy().has(Trait.TRANSACTIONS)
-                || saved.omitsRows()
-                || options.savedPolicy(saved).has(Trait.TRANSACTIONS)
-                || TablePlan.obstacle(table, saved, options).isPresent()) return false;
-        if (options.nontransactional() == NontransactionalRows.KEEP) return true;
-        RowDifference difference = difference(name);
-        boolean isEqual = !difference.hasOthers() && !difference.onlyLacksSome();
-        keepsEqualTable |= isEqual;
-        return isEqual || isNewer(name, difference);
-    }
-
-    /// A table that existed at the moment may lack rows because they were deleted before it. A
-    /// later one, as in a new cluster or after an interrupted restore, has never had them.
-    private boolean isNewer(String name, RowDifference difference) {
-        return difference.hasOthers()
-                || (difference.onlyLacksSome()
-                        && client.systemTable()
-                                .get(CatalogKeys.table(name))
-                                .filter(row -> options.moment().isAfter(row.version()))
-                                .isPresent());
-    }
-
-    /// Its tables must fit its schema, so all stay or none.
-    private boolean cqlStays() {
-        if (!GatewayRestore.hasCql(tables)
-                || !existing.containsKey(RestoreMark.TABLE)
-                || GatewayRestore.hasBegun(client)) return false;
-        return existing.keySet().stream()
-                .filter(name -> isOfCql(name) && !GatewayTables.isOwnName(name))
-                .anyMatch(name ->
-                        options.nontransactional() == NontransactionalRows.KEEP
-                                || isNewer(name, difference(name)));
-    }
-
-    private boolean isOfCql(String name) {
-        return groupOf(name).equals(CQL);
-    }
-
-    /// The name by which users select a present or saved table.
-    private String groupOf(String name) {
-        return TableSelection.nameFor(savedOrEmpty(name).withName(name).groupName());
-    }
-
-    private SavedTable savedOrEmpty(String name) {
-        return Objects.requireNonNullElseGet(
-                tables.get(name), () -> SavedTable.empty(name, policyOf(name)));
-    }
-
-    private RowDifference difference(String name) {
-        var difference = new RowDifference(policyOf(name));
-        compare("comparing", name, savedOrEmpty(name), difference);
-        return difference;
+                new DatabaseRestore(
+                        client, catalog, scope.tables.keySet(), scope.existing.containsKey(name)));
     }
 
     private void removeTablesThatStay() {
-        tables.keySet()
-                .removeIf(name -> !databaseOf(name).map(db -> db.restores(name)).orElse(true));
+        scope.tables
+                .keySet()
+                .removeIf(
+                        name -> !scope.databaseOf(name).map(db -> db.restores(name)).orElse(true));
     }
 
     private List<String> surplusTables() {
-        return GatewayRestore.surplus(existing.values(), tables).stream()
-                .filter(name -> !keptTables.contains(name))
+        return GatewayRestore.surplus(scope.existing.values(), scope.tables).stream()
+                .filter(name -> !kept.names().contains(name))
                 .toList();
     }
 
     private boolean isRedisInMemory(String name) {
-        return Snapshot.omitsRows(Objects.requireNonNull(existing.get(name)));
+        return Snapshot.omitsRows(Objects.requireNonNull(scope.existing.get(name)));
     }
 
     private void discard(String name) {
@@ -257,16 +165,16 @@ public final class RestoreJob {
                     "%s needs cluster version %d; nothing was changed. Upgrade all nodes, then run: capstan upgrade finish",
                     saved.groupName(), version);
         GatewayRestore.requireWhole(saved, target);
-        TableEntry table = existing.get(name);
+        TableEntry table = scope.existing.get(name);
         TablePlan plan = TablePlan.of(table, saved, options, nodes);
-        plans.put(name, plan);
-        String shown = databaseOf(name).map(db -> db.shownName(name)).orElse(name);
+        scope.plans.put(name, plan);
+        String shown = scope.databaseOf(name).map(db -> db.shownName(name)).orElse(name);
         SavedPlacement placement =
-                databaseOf(name)
+                scope.databaseOf(name)
                         .map(db -> db.withLayout(name, saved.placement()))
                         .orElse(saved.placement());
         if (table == null) {
-            placements.planNew(name, shown, policyOf(name), placement);
+            placements.planNew(name, shown, scope.policyOf(name), placement);
             return;
         }
         if (!plan.policy().equals(table.policy()))
@@ -279,19 +187,15 @@ public final class RestoreJob {
         else placements.planExisting(table, shown, placement);
         if (options.replace()) return;
         if (GatewayRestore.hasKeysOfRedis(saved))
-            redis(name).state().ifPresent(state -> checkedStates.put(name, state));
+            scope.redis(name).state().ifPresent(state -> checkedStates.put(name, state));
         requireNoOtherData(name, saved);
     }
 
-    private TablePlan planOf(String name) {
-        return Objects.requireNonNull(plans.get(name));
-    }
-
     private void requireNoOtherData(String name, SavedTable saved) {
-        DatabaseRestore database = databases.get(name);
+        DatabaseRestore database = scope.databases.get(name);
         if (database != null && database.hasOtherDefinitions()) throw hasOtherData(name);
-        var difference = new RowDifference(policyOf(name));
-        compare(
+        var difference = new RowDifference(scope.policyOf(name));
+        scope.compare(
                 "checking",
                 name,
                 saved,
@@ -304,7 +208,7 @@ public final class RestoreJob {
 
     private BackupException hasOtherData(String table) {
         String name = TableSelection.nameFor(table);
-        if (Optional.ofNullable(existing.get(table)).flatMap(TableEntry::gateway).isPresent())
+        if (Optional.ofNullable(scope.existing.get(table)).flatMap(TableEntry::gateway).isPresent())
             return new BackupException(
                     "%s holds data that the backup lacks; nothing was changed. Discard that data with --replace, or restore in another cluster",
                     name);
@@ -316,18 +220,18 @@ public final class RestoreJob {
 
     /// The tables without transactions that stay as they are, by the names that people know.
     public List<String> keptTables() {
-        return keptTables;
+        return kept.names();
     }
 
     /// Whether it leaves all tables out, or as they are although they differ.
     public boolean isEmpty() {
-        return tables.isEmpty() && !keepsEqualTable;
+        return scope.tables.isEmpty() && !kept.hasEqualTable();
     }
 
     /// What the backup cannot bring back.
     public List<String> warnings() {
         return Stream.concat(
-                        databases.values().stream().flatMap(each -> each.warnings().stream()),
+                        scope.databases.values().stream().flatMap(each -> each.warnings().stream()),
                         Stream.concat(placements.warnings().stream(), warnings.stream()))
                 .toList();
     }
@@ -335,7 +239,7 @@ public final class RestoreJob {
     /// What [#run] would change now. It reads all rows, and writes none.
     public RestoreChanges preview() {
         var expected = new RestoreChanges();
-        tables.keySet().forEach(name -> count(name, expected));
+        scope.tables.keySet().forEach(name -> count(name, expected));
         countAbandoned(expected);
         return expected;
     }
@@ -357,8 +261,8 @@ public final class RestoreJob {
 
     /// Creates the missing databases, still empty. [#run] does that too.
     public void createDatabases() {
-        for (String name : databases.keySet())
-            if (!existing.containsKey(name) && created.add(name)) create(name);
+        for (String name : scope.databases.keySet())
+            if (!scope.existing.containsKey(name) && created.add(name)) create(name);
     }
 
     /// Tells `beforeChanges` how to get back what it is about to replace. What old versions will
@@ -369,32 +273,36 @@ public final class RestoreJob {
         givesUpUndo = undoTarget.isEmpty();
         try {
             createDatabases();
-            databases.forEach(this::close);
-            if (options.replace()) prepareUndo(undoTarget, backups, beforeChanges);
-            for (String name : tables.keySet()) if (mayBeDropped(name)) count(name, changes);
+            scope.databases.forEach(this::close);
+            if (options.replace())
+                new UndoPlan(client, scope, surplusTables(), savesAllForUndo, progress)
+                        .prepare(undoTarget, backups, beforeChanges);
+            for (String name : scope.tables.keySet()) if (mayBeDropped(name)) count(name, changes);
             countAbandoned(changes);
         } catch (CapstanException | BackupException e) {
             isIncomplete = true;
-            databases.values().forEach(DatabaseRestore::reopen);
+            scope.databases.values().forEach(DatabaseRestore::reopen);
             isIncomplete = e instanceof CapstanException failure && failure.isUnknown();
             throw e;
         }
         if (isDecided.getAndSet(true))
             throw new BackupException("interrupted; nothing was changed");
         isIncomplete = true;
-        databases.values().forEach(database -> database.live().beginOverwriting());
+        scope.databases.values().forEach(database -> database.live().beginOverwriting());
         createTables();
-        tables.forEach(this::closeRedis);
+        scope.tables.forEach(this::closeRedis);
         if (options.replace())
-            surplusTables().forEach(name -> closeRedis(name, savedOrEmpty(name)));
+            surplusTables().forEach(name -> closeRedis(name, scope.savedOrEmpty(name)));
         backups.addLastWrites();
-        GatewayRestore.begin(client, tables);
-        tables.keySet().forEach(name -> placements.addEntries(name, progress));
-        tables.forEach(this::writeRows);
+        GatewayRestore.begin(client, scope.tables);
+        scope.tables.keySet().forEach(name -> placements.addEntries(name, progress));
+        scope.tables.forEach(this::writeRows);
         awaitClocks();
         if (options.replace()) surplusTables().forEach(this::discard);
-        GatewayRestore.finish(client, tables);
-        databases.values().forEach(database -> database.publish(placements::withPresentPlacement));
+        GatewayRestore.finish(client, scope.tables);
+        scope.databases
+                .values()
+                .forEach(database -> database.publish(placements::withPresentPlacement));
         isIncomplete = false;
         if (options.replace()) shortenHolds();
         return writtenRows;
@@ -402,7 +310,7 @@ public final class RestoreJob {
 
     private void shortenHolds() {
         try {
-            new UndoHolds(client).shorten(tables.keySet());
+            new UndoHolds(client).shorten(scope.tables.keySet());
         } catch (CapstanException e) {
             progress.notice("old versions may stay for a day: " + e.getMessage());
         }
@@ -412,7 +320,7 @@ public final class RestoreJob {
     /// Returns false if that is too late.
     public boolean cancel() {
         if (isDecided.getAndSet(true)) return false;
-        databases.values().forEach(DatabaseRestore::reopen);
+        scope.databases.values().forEach(DatabaseRestore::reopen);
         return true;
     }
 
@@ -422,7 +330,7 @@ public final class RestoreJob {
     }
 
     private void emptyRedisInMemory(String name) {
-        if (givesUpUndo) redis(name).flush();
+        if (givesUpUndo) scope.redis(name).flush();
         progress.notice(
                 name
                         + (givesUpUndo
@@ -433,8 +341,8 @@ public final class RestoreJob {
     /// Where the last writer wins, a write just after the restore must not lose to a restored row.
     private void awaitClocks() {
         if (writtenRows > 0
-                && tables.keySet().stream()
-                        .flatMap(name -> policyOf(name).quorum().stream())
+                && scope.tables.keySet().stream()
+                        .flatMap(name -> scope.policyOf(name).quorum().stream())
                         .anyMatch(policy -> policy.conflict() == ConflictRule.LWW))
             client.runtime().sleep(CLOCK_LEAD);
     }
@@ -447,9 +355,9 @@ public final class RestoreJob {
         if (options.replace() || !wasOpen) return;
         if (database.hasOtherDefinitions()) throw hasOtherData(name);
         if (!database.mayHaveRows()) return;
-        existing.putAll(existingTables());
-        tables.forEach((table, saved) -> {
-            if (TableSelection.nameFor(table).equals(name) && existing.containsKey(table))
+        scope.existing.putAll(existingTables());
+        scope.tables.forEach((table, saved) -> {
+            if (TableSelection.nameFor(table).equals(name) && scope.existing.containsKey(table))
                 requireNoOtherData(table, saved);
         });
     }
@@ -458,111 +366,53 @@ public final class RestoreJob {
     /// that the restore then deletes.
     private void closeRedis(String name, SavedTable saved) {
         if (!GatewayRestore.hasKeysOfRedis(saved)) return;
-        if (options.replace()) redis(name).close();
-        else if (!redis(name).closeIfUnchanged(Optional.ofNullable(checkedStates.get(name))))
+        if (options.replace()) scope.redis(name).close();
+        else if (!scope.redis(name).closeIfUnchanged(Optional.ofNullable(checkedStates.get(name))))
             throw new BackupException(
                     "a client has written to %s since the restore began. Stop the clients, and discard their data with --replace",
                     name);
     }
 
-    private RedisDatabase redis(String name) {
-        return new RedisDatabase(client.table(name));
-    }
-
-    private void prepareUndo(
-            Optional<Supplier<BackupLocation>> undoTarget,
-            UndoBackups backups,
-            Consumer<Undo> out) {
-        Map<String, List<String>> groups =
-                Stream.concat(tables.keySet().stream(), surplusTables().stream())
-                        .filter(name ->
-                                existing.containsKey(name)
-                                        && databaseOf(name).map(db -> db.uses(name)).orElse(true))
-                        .collect(
-                                Collectors.groupingBy(
-                                        this::groupOf, TreeMap::new, Collectors.toList()));
-        // The restore that was interrupted has told how to undo it.
-        groups.values().removeIf(names -> names.stream().anyMatch(this::isHalfRestored));
-        // A copy takes the old versions when it ends.
-        List<String> copied =
-                undoTarget.isEmpty()
-                        ? List.of()
-                        : client.catalog(ReadOptions.DEFAULT).copies().stream()
-                                .filter(TableCopy::isRunning)
-                                .map(copy -> TableSelection.nameFor(copy.source()))
-                                .toList();
-        List<String> fromVersions = new ArrayList<>();
-        List<String> fromBackup = new ArrayList<>();
-        groups.forEach((group, names) ->
-                (!savesAllForUndo
-                                        && !copied.contains(group)
-                                        && names.stream().allMatch(this::keepsVersions)
-                                ? fromVersions
-                                : fromBackup)
-                        .add(group));
-        if (!fromBackup.isEmpty()) undoTarget.ifPresent(its -> backups.save(fromBackup, its));
-        Optional<UndoPoint> point = UndoPoint.take(client, fromVersions);
-        if (undoTarget.isPresent()) point.ifPresent(new UndoHolds(client)::place);
-        point.map(Undo.FromVersions::new).ifPresent(out);
-        for (String group : groups.keySet())
-            if (!databases.containsKey(group) && !group.equals(UndoBackups.REDIS))
-                progress.notice(
-                        group
-                                + " stays open; what clients write to it during the restore may be lost, and is in no undo");
-    }
-
-    private boolean isHalfRestored(String name) {
-        if (GatewayRestore.hasKeysOfRedis(savedOrEmpty(name)))
-            return redis(name).state().filter(LoadingMark.VALUE::equals).isPresent();
-        if (name.equals(RestoreMark.TABLE) && isOfCql(name)) return GatewayRestore.hasBegun(client);
-        return !databaseOf(name).map(DatabaseRestore::isConsistent).orElse(true);
-    }
-
-    /// `table restore` takes no gateway.
-    private boolean keepsVersions(String name) {
-        return savedOrEmpty(name).gateway().isEmpty()
-                && planOf(name).keepsVersions()
-                && databaseOf(name).map(DatabaseRestore::canBeUndoneFromVersions).orElse(true);
-    }
-
     /// The changes of such a table are counted beforehand, and those of others while they are
     /// written.
     private boolean mayBeDropped(String name) {
-        return switch (planOf(name).step()) {
+        return switch (scope.planOf(name).step()) {
             case CREATE -> false;
-            case OVERWRITE -> databaseOf(name).isPresent() && !planOf(name).keepsVersions();
+            case OVERWRITE ->
+                    scope.databaseOf(name).isPresent() && !scope.planOf(name).keepsVersions();
             case RECREATE -> true;
         };
     }
 
     private void createTables() {
         Map<String, TableEntry> now = existingTables();
-        for (String name : tables.keySet()) {
+        for (String name : scope.tables.keySet()) {
             TableEntry table = now.get(name);
             boolean isRecreated =
-                    planOf(name).step() == TablePlan.Step.RECREATE
+                    scope.planOf(name).step() == TablePlan.Step.RECREATE
                             || (table != null
                                     && options.replace()
                                     && TablePlan.hasCells(table.policy()));
             if (table != null && isRecreated) client.dropTable(name);
             if (table == null
                     || isRecreated
-                    || databaseOf(name).map(db -> db.dropIfClaimable(table)).orElse(false))
+                    || scope.databaseOf(name).map(db -> db.dropIfClaimable(table)).orElse(false))
                 create(name);
         }
-        existing.putAll(existingTables());
+        scope.existing.putAll(existingTables());
         // A gateway's client may have created a table since the checks.
-        tables.forEach((name, saved) -> {
+        scope.tables.forEach((name, saved) -> {
             if (saved.gateway().isPresent())
-                TablePlan.requireFit(Objects.requireNonNull(existing.get(name)), saved, options);
+                TablePlan.requireFit(
+                        Objects.requireNonNull(scope.existing.get(name)), saved, options);
         });
     }
 
     private void create(String name) {
         placements.create(
                 name,
-                planOf(name).policy(),
-                options.declared(Objects.requireNonNull(tables.get(name))));
+                scope.planOf(name).policy(),
+                options.declared(Objects.requireNonNull(scope.tables.get(name))));
     }
 
     /// Deadlines go first and come last, so that none runs its program on a half-restored
@@ -572,7 +422,7 @@ public final class RestoreJob {
             if (options.replace()) emptyRedisInMemory(name);
             return;
         }
-        TablePolicy policy = policyOf(name);
+        TablePolicy policy = scope.policyOf(name);
         boolean hasDeadlines = policy.keepsPrefixes() && policy.runsPrograms();
         Predicate<SavedRow> isDeadline = row -> hasDeadlines && Deadline.isKey(row.routingKey());
         Predicate<SavedRow> isLast = isDeadline.or(row -> GatewayRestore.opens(saved, row));
@@ -596,10 +446,10 @@ public final class RestoreJob {
             SavedTable saved,
             Predicate<SavedRow> which,
             BiConsumer<SavedRow, SavedRow> counter) {
-        var database = databaseOf(name).map(DatabaseRestore::live);
+        var database = scope.databaseOf(name).map(DatabaseRestore::live);
         TableWriter writer = new TableWriter(client, client.table(name), database);
         boolean[] leftOut = {false};
-        compare(
+        scope.compare(
                 "restoring",
                 name,
                 saved,
@@ -624,21 +474,21 @@ public final class RestoreJob {
                     into.droppedTables.add(name);
                     count(name, into);
                 }
-        for (DatabaseRestore database : databases.values()) {
+        for (DatabaseRestore database : scope.databases.values()) {
             into.droppedTables.addAll(database.droppedTables());
             into.returningTables.addAll(database.returningTables());
             for (String name : database.abandonedTables())
-                if (existing.containsKey(name)) count(name, into);
+                if (scope.existing.containsKey(name)) count(name, into);
         }
     }
 
     private void count(String name, RestoreChanges into) {
-        TablePolicy before = policyOf(name);
-        TablePolicy after = plans.containsKey(name) ? planOf(name).policy() : before;
-        SavedTable saved = savedOrEmpty(name);
+        TablePolicy before = scope.policyOf(name);
+        TablePolicy after = scope.plans.containsKey(name) ? scope.planOf(name).policy() : before;
+        SavedTable saved = scope.savedOrEmpty(name);
         // The rows of a table that does not fit cannot be compared: all go, and all saved ones
         // come.
-        compare(
+        scope.compare(
                 "comparing",
                 name,
                 after.equals(before) ? saved : SavedTable.empty(name, before),
@@ -649,47 +499,10 @@ public final class RestoreJob {
 
     private BiConsumer<SavedRow, SavedRow> counter(
             String table, TablePolicy policy, RestoreChanges into) {
-        DatabaseRestore database = databaseOf(table).orElse(null);
+        DatabaseRestore database = scope.databaseOf(table).orElse(null);
         if (database != null) return database.counter(policy, into);
         return (current, wanted) ->
                 into.count(
                         table, !current.isDeleted(), !wanted.isDeleted(), current.equals(wanted));
-    }
-
-    private TablePolicy policyOf(String name) {
-        TableEntry table = existing.get(name);
-        return table != null ? table.policy() : planOf(name).policy();
-    }
-
-    /// Leaves out the SQL engine's own rows. Removes the leases of sagas, so that none runs on.
-    private void compare(
-            String step, String name, SavedTable saved, BiConsumer<SavedRow, SavedRow> action) {
-        progress.begin(step + " " + name, saved.rows(), "rows");
-        boolean isSql = databaseOf(name).isPresent();
-        boolean hasCells = Keyspace.of(name, policyOf(name)).hasCells();
-        RowCursor current =
-                existing.containsKey(name)
-                        ? new CurrentRows(client, client.table(name)).read()
-                        : RowCursor.empty();
-        current.compareWith(
-                saved.read(target),
-                (before, wanted) -> {
-                    if (!wanted.isDeleted()) progress.advance();
-                    Bytes key = saved.partitioning().key(wanted.routingKey());
-                    if (GatewayRestore.staysAsItIs(saved, key)) return;
-                    if (SagaRows.isLease(name, key)) {
-                        if (!before.isDeleted())
-                            action.accept(before, new SavedRow(wanted.routingKey(), List.of()));
-                    } else if (!isSql
-                            || !isEnginesOwn(hasCells ? CellLayout.sqlKey(key) : key, wanted))
-                        action.accept(before, wanted);
-                });
-    }
-
-    /// An earlier release saves the copies of version rows like any other row.
-    private static boolean isEnginesOwn(Bytes key, SavedRow saved) {
-        return key.startsWith(StoredCatalog.PREFIX)
-                || saved.values().stream()
-                        .anyMatch(value -> VersionCopy.isCopy(key, value.bytes()));
     }
 }

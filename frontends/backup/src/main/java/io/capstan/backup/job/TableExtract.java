@@ -9,9 +9,12 @@ import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -43,6 +46,9 @@ public record TableExtract(SqlCatalog catalog, TableDefinition table, List<Saved
             storage.add(StorageKeys.chunksOf(each.storage().id()));
             used.add(each.storage().keyspace().name());
         }
+        if (!columnsOfOids(table).isEmpty())
+            storage.addAll(
+                    List.of(LargeObject.STORAGE_ID, StorageKeys.chunksOf(LargeObject.STORAGE_ID)));
         if (!keyspaces.stream().map(SavedTable::name).toList().containsAll(used))
             throw new BackupException(
                     "the backup lacks rows of table %s; use another backup or time", table.name());
@@ -54,6 +60,15 @@ public record TableExtract(SqlCatalog catalog, TableDefinition table, List<Saved
                         .filter(each -> used.contains(each.name()))
                         .map(each -> copy(each, files, storage, writer))
                         .toList());
+    }
+
+    /// Those that can name large objects.
+    public static List<TableColumn> columnsOfOids(TableDefinition table) {
+        return table.columns().stream()
+                .filter(column ->
+                        (column.type().isArray() ? column.type().element() : column.type()).kind()
+                                == SqlType.OID.kind())
+                .toList();
     }
 
     private static SavedTable copy(

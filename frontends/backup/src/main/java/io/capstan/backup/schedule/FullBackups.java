@@ -7,6 +7,7 @@ import io.capstan.backup.format.Segment;
 import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.PartWriter;
 import io.capstan.backup.job.SharedBackup;
+import io.capstan.backup.log.Moment;
 import io.capstan.backup.log.UnsavedTables;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.catalog.BackupSchedule;
@@ -16,6 +17,7 @@ import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 
 /// Takes the backups of one run of a schedule, and deletes old ones. One thread calls [#step], and
@@ -34,6 +36,9 @@ final class FullBackups {
     private final PartWriter writer;
     private final Retention retention;
     private final LogSize logSize;
+    private final TargetScrub scrub;
+    private List<Manifest> kept = List.of();
+    private volatile Optional<TargetScrub.Damage> damage = Optional.empty();
     private final RetryDelay delay = new RetryDelay(Duration.ofMinutes(15));
     private final HybridTime started;
     private String failed = "";
@@ -50,7 +55,8 @@ final class FullBackups {
         schedule = BackupSchedule.of(job);
         state = BackupState.of(job).withRunning("");
         started = now();
-        retention = new Retention(writer.target());
+        scrub = new TargetScrub(writer.target());
+        retention = new Retention(writer.target(), scrub::isIntact);
         logSize = new LogSize(writer.target());
     }
 
@@ -63,12 +69,18 @@ final class FullBackups {
         return problem;
     }
 
+    /// No later moment can be restored, because a file since the last complete backup is lost or
+    /// damaged.
+    HybridTime intactUntil() {
+        return damage.map(TargetScrub.Damage::intactUntil).orElse(HybridTime.MAX);
+    }
+
     /// `log` is the last segment of a continuous backup.
     void step(Optional<Segment> log, UnsavedTables unsaved) {
         HybridTime now = now();
         if (delay.lastsAt(now)) return;
         try {
-            if (now.isAfter(nextSurvey)) survey();
+            if (now.isAfter(nextSurvey) || scrub.step(now, kept, log)) survey();
             if (isDue(now, log, unsaved)) backUp();
             if (schedule.isContinuous() && now.isAfter(nextMeasurement))
                 show(state.first(), state.last());
@@ -89,6 +101,7 @@ final class FullBackups {
     private boolean isDue(HybridTime now, Optional<Segment> log, UnsavedTables unsaved) {
         if (newest.isEmpty() || state.requests() < schedule.requests()) return true;
         Manifest last = newest.get();
+        if (damage.filter(found -> found.foundAt().isAfter(lastEnded)).isPresent()) return true;
         if (now.isAfter(schedule.dueAfter(last.time()))
                 || log.filter(its -> its.chainStart().isAfter(last.time())).isPresent())
             return true;
@@ -118,7 +131,8 @@ final class FullBackups {
         } catch (BackupException e) {
             problems.add("old backups stay: " + e.getMessage());
         }
-        List<Manifest> usable = retention.usable();
+        kept = retention.withAllFiles();
+        List<Manifest> usable = kept.stream().filter(scrub::isIntact).toList();
         List<HybridTime> times =
                 usable.stream().filter(Manifest::hasAllTables).map(Manifest::time).toList();
         newest = usable.reversed().stream().findFirst();
@@ -126,11 +140,18 @@ final class FullBackups {
                 .flatMap(backup -> backup.gaps().stream())
                 .filter(Gap::isLeftOut)
                 .forEach(gap -> problems.add("in the last backup, " + gap.text()));
+        HybridTime last = times.isEmpty() ? HybridTime.ZERO : times.getLast();
+        NavigableMap<HybridTime, TargetScrub.Damage> found = scrub.damage();
+        damage = found.tailMap(last).values().stream().findFirst();
+        found.forEach((backup, its) ->
+                problems.add(
+                        "moments after "
+                                + Moment.text(HybridTime.max(backup, its.intactUntil()))
+                                + " and before the next backup cannot be restored: "
+                                + its.text()));
         problem = String.join("; ", problems);
-        backupBytes = usable.stream().mapToLong(Manifest::ownBytes).sum();
-        show(
-                times.isEmpty() ? HybridTime.ZERO : times.getFirst(),
-                times.isEmpty() ? HybridTime.ZERO : times.getLast());
+        backupBytes = kept.stream().mapToLong(Manifest::ownBytes).sum();
+        show(times.isEmpty() ? HybridTime.ZERO : times.getFirst(), last);
         nextSurvey = now().plusMillis(SURVEY_MILLIS);
     }
 

@@ -154,7 +154,11 @@ final class ScheduleRun {
         BackupState state = backups.state();
         var checkpoint =
                 new StandingJob.Checkpoint(
-                        BackupState.CODEC.encode(state), restorable(state), hold);
+                        BackupState.CODEC.encode(state),
+                        HybridTime.min(
+                                restorable(state),
+                                HybridTime.max(state.last(), backups.intactUntil())),
+                        hold);
         try {
             if (!checkpoint.equals(run.job().checkpoint())) run.save(checkpoint, problem);
             else run.waitsFor(problem);

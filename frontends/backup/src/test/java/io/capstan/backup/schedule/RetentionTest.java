@@ -70,8 +70,8 @@ class RetentionTest {
 
     /// The hours of the backups, and then those of the log.
     private String keptFrom(int hour) {
-        new Retention(target).deleteUnfinished(_ -> true);
-        new Retention(target).deleteExpired(hour(23), Duration.ofHours(23 - hour));
+        new Retention(target, _ -> true).deleteUnfinished(_ -> true);
+        new Retention(target, _ -> true).deleteExpired(hour(23), Duration.ofHours(23 - hour));
         return target.folders().stream()
                 .filter(name -> name.contains("1970"))
                 .sorted()
@@ -111,5 +111,13 @@ class RetentionTest {
         assertThat(List.of(owner.claim(), owner.claim())).containsExactly(false, true);
         assertThatThrownBy(new TargetOwner(target, new ClusterId(2), "main")::claim)
                 .hasMessageContaining("belongs to schedule main");
+    }
+
+    @Test
+    void aTableThatStaysLeftOutKeepsOnlyItsLastBackup() {
+        List.of(1, 2).forEach(this::scheduled);
+        for (int hour = 3; hour <= 7; hour++) scheduled(hour, new Gap("u", true, ""));
+
+        assertThat(keptFrom(7)).isEqualTo("2 3 6 7 log-2 log-3 log-6 log-7");
     }
 }

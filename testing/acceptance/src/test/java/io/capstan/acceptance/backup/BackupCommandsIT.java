@@ -338,9 +338,12 @@ class BackupCommandsIT {
             cluster.sql("capstan", "alter database app rename to app_old");
             cluster.sql("capstan", "alter database app_copy rename to app");
             assertThatThrownBy(() -> sql(writer, "commit")).isInstanceOf(SQLException.class);
-            assertThat(sql(idle, "select sum(a) from t")).isEqualTo("1");
-            sql(writer, "insert into t values (1000)");
+            for (Connection each : List.of(idle, writer))
+                assertThatThrownBy(() -> sql(each, "insert into t values (5)"))
+                        .isInstanceOf(SQLException.class);
+            assertThat(idle.isClosed()).isTrue();
         }
+        cluster.sql("app", "insert into t values (1000)");
         assertThat(cluster.sql("app", "select sum(a) from t")).isEqualTo("1001");
         assertThat(cluster.sql("app_old", "select sum(a) from t")).isEqualTo("11");
         backup(0, "create --table sql.app_old");
@@ -487,6 +490,34 @@ class BackupCommandsIT {
     void aNewClusterHasNoUpgradeToFinish() {
         assertThat(cluster.run(0, "upgrade finish")).contains("the newest");
         assertThat(cluster.run(0, "upgrade status")).containsPattern("n3 +(\\d+) +up to \\1");
+    }
+
+    @Test
+    void oneSqlTableComesBackWithItsRowSecurityAndLargeObjects() throws SQLException {
+        cluster.sql("capstan", "CREATE DATABASE papers");
+        cluster.sql(
+                "papers",
+                """
+                CREATE TABLE papers (id int, body oid, more oid[]);
+                INSERT INTO papers VALUES (1, lo_from_bytea(71, 'gone'), ARRAY[lo_from_bytea(72, 'old')]);
+                ALTER TABLE papers ENABLE ROW LEVEL SECURITY;
+                CREATE POLICY few ON papers AS RESTRICTIVE FOR UPDATE USING (id > 0) WITH CHECK (id < 9)\
+                """);
+        backup(0, "create --table sql.papers");
+        cluster.sql("papers", "SELECT lo_unlink(71), lo_put(72, 0, 'new')");
+
+        assertThat(
+                        backup(
+                                0,
+                                "restore-table --database papers --table papers --as old --url "
+                                        + cluster.url(0, "papers")))
+                .contains("large object 72 keeps its present content");
+
+        assertThat(
+                        cluster.sql(
+                                "papers",
+                                "SELECT concat(encode(lo_get(71), 'escape'), relrowsecurity, permissive, cmd, roles, qual, with_check) FROM pg_class JOIN pg_policies ON tablename = relname WHERE relname = 'old'"))
+                .isEqualTo("gonetRESTRICTIVEUPDATE{public}(id > 0)(id < 9)");
     }
 
     @Test
