@@ -19,6 +19,7 @@ import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.Replacements;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.store.KvLocks;
@@ -288,6 +289,8 @@ final class ClusterTransaction implements KvTransaction {
     private List<@Nullable Bytes> lockKeys(
             String keyspace, List<Bytes> keys, KvTransaction.LockMode mode, WaitPolicy policy) {
         staging.makeRoom(keyspace, keys.size());
+        if (mode == KvTransaction.LockMode.KEY_SHARED)
+            transaction.recognizeReplacements(Replacements::isMarked);
         var clusterMode = lockModes.of(mode);
         if (!keys.isEmpty()) shards.visit(keyspace, keys.getFirst());
         LockedRows locked =

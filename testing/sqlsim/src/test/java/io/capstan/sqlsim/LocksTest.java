@@ -43,6 +43,24 @@ class LocksTest extends SimulatedSqlCases {
         assertThat(keyShareAfter("delete from t where id = 3", 3)).isEqualTo("40001");
     }
 
+    @Test
+    void keyShareAtRepeatableReadTakesNoNewRowForTheOneThatHadItsKey() {
+        for (String between : List.of("select 1", "commit and chain")) {
+            run(one, "begin isolation level repeatable read", "select n from t");
+            run(
+                    two,
+                    "begin",
+                    "delete from t where id = 1",
+                    between,
+                    "insert into t values (1, 0)",
+                    "commit",
+                    "update t set n = n + 1");
+            assertThat(answer(one, "select n from t where id = 1 for key share"))
+                    .isEqualTo("40001");
+            run(one, "rollback");
+        }
+    }
+
     private String keyShareAfter(String change, int id) {
         run(one, "begin isolation level repeatable read", "select n from t");
         run(two, change);

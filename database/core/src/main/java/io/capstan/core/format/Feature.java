@@ -264,9 +264,9 @@ public enum Feature {
     /// applied requests. An older node would ignore both.
     PREPARED_DROPS(15),
 
-    /// The read by which a commit requires its lock on an absent key. An older node would call it a
-    /// conflict.
-    ABSENT_KEY_LOCKS(15),
+    /// The read by which a commit requires its lock on an absent key, and the time by which it must
+    /// be decided. An older node would call the first a conflict, and could not read the second.
+    STRICTER_COMMITS(15),
 
     /// A replica whose state is damaged asks its peers for theirs. An older node would not answer.
     STATE_FETCHES(15);

@@ -26,6 +26,9 @@ import java.util.Optional;
 /// With `clearsUntil`, a commit whose only write is a deletion may also delete all later rows
 /// before that key, as far as they lie in the same shard. It need not, so the client reads what is
 /// left.
+///
+/// With `latestStep`, the transaction relies on a row that expires just afterwards. No later log
+/// entry can commit it.
 public record CommitRequest(
         Attempt attempt,
         int part,
@@ -37,7 +40,8 @@ public record CommitRequest(
         CommitProtocol protocol,
         Optional<Staging> staging,
         Optional<Bytes> clearsUntil,
-        CommitShortcuts shortcuts)
+        CommitShortcuts shortcuts,
+        Optional<HybridTime> latestStep)
         implements Operation {
     /// The reads and writes in one table.
     public record TablePart(TableId table, ReadWriteSet rows) {}
@@ -89,7 +93,8 @@ public record CommitRequest(
                 protocol,
                 staging,
                 Optional.empty(),
-                CommitShortcuts.NONE);
+                CommitShortcuts.NONE,
+                Optional.empty());
     }
 
     /// A two-phase commit.
@@ -124,7 +129,13 @@ public record CommitRequest(
                 protocol,
                 staging,
                 clearsUntil,
-                chosen);
+                chosen,
+                latestStep);
+    }
+
+    /// When the steps that choose the commit timestamp expire.
+    public HybridTime stepExpiry(HybridTime ofRequest) {
+        return latestStep.filter(ofRequest::isAfter).orElse(ofRequest);
     }
 
     /// Whether it is the only request of its attempt, which all [CommitShortcuts] need.
@@ -169,6 +180,7 @@ public record CommitRequest(
                 protocol == CommitProtocol.TWO_PHASE ? "" : ", " + protocol,
                 staging.map(step -> ", " + step).orElse("")
                         + clearsUntil.map(end -> ", clears until " + end).orElse("")
+                        + latestStep.map(time -> ", until " + time).orElse("")
                         + (shortcuts.equals(CommitShortcuts.NONE) ? "" : ", " + shortcuts));
     }
 }

@@ -32,6 +32,7 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
     private static final int CLEARS = 8;
     private static final int BY_VOTES = 16;
     private static final int BRIEF_OUTCOME = 32;
+    private static final int LATEST_STEP = 64;
 
     @Override
     public void write(CommitRequest value, WireWriter out) {
@@ -47,9 +48,11 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
                         | (value.staging().isPresent() ? STAGING : 0)
                         | (value.clearsUntil().isPresent() ? CLEARS : 0)
                         | (value.shortcuts().byVotes() ? BY_VOTES : 0)
-                        | (value.shortcuts().briefOutcome() ? BRIEF_OUTCOME : 0));
+                        | (value.shortcuts().briefOutcome() ? BRIEF_OUTCOME : 0)
+                        | (value.latestStep().isPresent() ? LATEST_STEP : 0));
         value.staging().ifPresent(staging -> StagingCodecs.STAGING.write(staging, out));
         value.clearsUntil().ifPresent(out::bytes);
+        value.latestStep().ifPresent(time -> TIME.write(time, out));
     }
 
     @Override
@@ -61,7 +64,14 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
         List<ShardId> preparedShards = ListCodec.read(in, SHARD);
         HybridTime after = TIME.read(in);
         int options = in.u8();
-        if (options > (COMMIT_WAIT | THREE_PHASE | STAGING | CLEARS | BY_VOTES | BRIEF_OUTCOME))
+        if (options
+                > (COMMIT_WAIT
+                        | THREE_PHASE
+                        | STAGING
+                        | CLEARS
+                        | BY_VOTES
+                        | BRIEF_OUTCOME
+                        | LATEST_STEP))
             throw new MalformedDataException("unknown options of a commit: " + options);
         return new CommitRequest(
                 attempt,
@@ -78,6 +88,7 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
                         ? Optional.of(StagingCodecs.STAGING.read(in))
                         : Optional.empty(),
                 (options & CLEARS) != 0 ? Optional.of(in.bytes()) : Optional.empty(),
-                new CommitShortcuts((options & BY_VOTES) != 0, (options & BRIEF_OUTCOME) != 0));
+                new CommitShortcuts((options & BY_VOTES) != 0, (options & BRIEF_OUTCOME) != 0),
+                (options & LATEST_STEP) != 0 ? Optional.of(TIME.read(in)) : Optional.empty());
     }
 }

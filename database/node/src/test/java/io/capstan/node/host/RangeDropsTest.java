@@ -57,7 +57,8 @@ class RangeDropsTest {
                         CommitProtocol.TWO_PHASE,
                         Optional.empty(),
                         Optional.of(Bytes.utf8(until)),
-                        CommitShortcuts.NONE);
+                        CommitShortcuts.NONE,
+                        Optional.empty());
         assertThat(client.ask(one, client.request(table, Consistency.LINEARIZABLE, _ -> commit)))
                 .isInstanceOf(Outcome.Done.class);
     }

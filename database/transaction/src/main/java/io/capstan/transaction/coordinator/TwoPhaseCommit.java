@@ -159,7 +159,9 @@ final class TwoPhaseCommit {
                 request,
                 decider,
                 new TransactionCommand.Commit(
-                        tag(),
+                        participants.isEmpty()
+                                ? tag()
+                                : calls.tag(commit.stepExpiry(request.tag().expiry())),
                         commit.attempt(),
                         decidersRows,
                         participants,

@@ -85,7 +85,7 @@ final class VotedCommit implements Ballots.Listener {
                         request,
                         shard,
                         new TransactionCommand.Prepare(
-                                calls.tag(request.tag().expiry()),
+                                calls.tag(commit.stepExpiry(request.tag().expiry())),
                                 commit.attempt(),
                                 commit.part(),
                                 shard,

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// An open transaction over any tables with `replication=raft`. It sees its own writes; others see
@@ -168,6 +169,12 @@ public final class Transaction implements AutoCloseable {
     @Internal
     public void holdFor(WaitGroup group, boolean holds) {
         core.holdFor(group, holds);
+    }
+
+    /// See [TransactionCore#recognizeReplacements].
+    @Internal
+    public void recognizeReplacements(Predicate<Bytes> test) {
+        port.run(() -> core.recognizeReplacements(test));
     }
 
     /// See [TransactionCore#onlyHoldLocks].
@@ -417,10 +424,12 @@ public final class Transaction implements AutoCloseable {
     }
 
     public CompletionStage<HybridTime> commitAsync() {
-        if (!hasOwnLocks || !port.call(core::locksAbsentKey)) return sendCommit();
+        if (!port.call(() -> (hasOwnLocks && core.locksAbsentKey()) || core.reliesOnExpiringRow()))
+            return sendCommit();
         return transactions
-                .withAbsentKeyLocks(areChecked -> {
-                    if (areChecked) port.run(core::checkAbsentLocks);
+                .withStricterCommits(areChecked -> {
+                    if (areChecked && hasOwnLocks) port.run(core::checkAbsentLocks);
+                    if (areChecked) port.run(core::checkExpiries);
                     return sendCommit();
                 })
                 .whenComplete((time, failure) -> {

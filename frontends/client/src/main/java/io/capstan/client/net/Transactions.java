@@ -99,7 +99,7 @@ public final class Transactions {
     private volatile boolean hasThreePhase;
     private volatile boolean hasStaging;
     private volatile boolean hasVotes;
-    private volatile boolean hasAbsentKeyLocks;
+    private volatile boolean hasStricterCommits;
     private volatile long nextVersionCheckNanos;
 
     Transactions(CapstanClient client, ClientEventLoop connection, Duration requestDeadline) {
@@ -359,12 +359,13 @@ public final class Transactions {
         return answers.stream().map(CapstanClient::await).toList();
     }
 
-    /// Tells `commit` whether the cluster can check locks on absent keys.
-    CompletionStage<HybridTime> withAbsentKeyLocks(
+    /// Tells `commit` whether the cluster can check locks on absent keys, and expiries during a
+    /// commit.
+    CompletionStage<HybridTime> withStricterCommits(
             Function<Boolean, CompletionStage<HybridTime>> commit) {
-        if (hasAbsentKeyLocks) return commit.apply(true);
-        return new FeatureCheck(client, Feature.ABSENT_KEY_LOCKS)
-                .ifActive(() -> hasAbsentKeyLocks = true)
-                .thenCompose(unused -> commit.apply(hasAbsentKeyLocks));
+        if (hasStricterCommits) return commit.apply(true);
+        return new FeatureCheck(client, Feature.STRICTER_COMMITS)
+                .ifActive(() -> hasStricterCommits = true)
+                .thenCompose(unused -> commit.apply(hasStricterCommits));
     }
 }

@@ -121,7 +121,8 @@ final class CommitSender {
                         protocol,
                         Optional.empty(),
                         buffer.clearsUntil,
-                        CommitShortcuts.NONE);
+                        CommitShortcuts.NONE,
+                        requests.latestStep);
         return requests.commit(commit.with(shortcutsOf(commit))).then(this::answered);
     }
 
@@ -129,6 +130,7 @@ final class CommitSender {
         if (!commit.isWhole()) return CommitShortcuts.NONE;
         return new CommitShortcuts(
                 requests.shortcuts.byVotes()
+                        && commit.latestStep().isEmpty()
                         && commit.canCommitByVotes()
                         && isSmall(commit.tables().getFirst().rows()),
                 requests.shortcuts.briefOutcome()
@@ -185,6 +187,10 @@ final class CommitSender {
     /// Waits for locks until the transaction's deadline, for anything else as long as one request
     /// may.
     private Promise<Nothing> prepareNextAttempt(TransactionResult.Aborted aborted) {
+        if (aborted.code() == ErrorCode.COMMIT_INTERRUPTED && requests.latestStep.isPresent())
+            throw new TransactionFailure(
+                    ErrorCode.TRANSACTION_CONFLICT,
+                    "a row that the transaction read may have expired during its commit; run the transaction again");
         boolean isLocked = aborted.code() == ErrorCode.ROW_LOCKED;
         long now = requests.port.monotonicNanos();
         if (!isLocked)

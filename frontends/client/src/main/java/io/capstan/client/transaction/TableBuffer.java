@@ -12,6 +12,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.PageRead;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a transaction has read, locked and written in one table.
@@ -80,6 +82,11 @@ final class TableBuffer {
 
     /// Whether the commit requires the locks on absent keys.
     boolean checksAbsentLocks;
+
+    /// Those of the rows in `versions` and `pages` that expire; of a page the earliest.
+    final Map<Bytes, HybridTime> keyExpiries = new LinkedHashMap<>();
+
+    final Map<PageRead, HybridTime> pageExpiries = new LinkedHashMap<>();
 
     /// Null until the transaction stages.
     @Nullable StagedKeys staged;
@@ -196,6 +203,17 @@ final class TableBuffer {
         requiredKeys.forEach(set::add);
         (checksAllReads ? pages : requiredPages).forEach(set::add);
         return set.build();
+    }
+
+    /// When the first row expires that the commit checks.
+    Optional<HybridTime> firstExpiry(boolean checksAllReads) {
+        if (keyExpiries.isEmpty() && pageExpiries.isEmpty()) return Optional.empty();
+        ReadWriteSet checked = toCommit(checksAllReads);
+        return Stream.concat(
+                        checked.keyReads().stream().map(read -> keyExpiries.get(read.key())),
+                        checked.pageReads().stream().map(pageExpiries::get))
+                .filter(Objects::nonNull)
+                .min(Comparator.naturalOrder());
     }
 
     static Mutation rewrite(Bytes key, Optional<Row> row) {

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -536,6 +537,21 @@ public final class TransactionCore {
 
     public boolean locksAbsentKey() {
         return buffer.tables().stream().anyMatch(TableBuffer::locksAbsentKey);
+    }
+
+    public boolean reliesOnExpiringRow() {
+        return buffer.writesOrLocks() && reads.nearExpiry().isPresent();
+    }
+
+    /// Makes the commit fail unless it is decided before those rows expire.
+    public void checkExpiries() {
+        requests.latestStep = reads.nearExpiry().map(time -> time.plusMillis(-1));
+    }
+
+    /// Tells [LockMode#KEY_SHARED] the values with which a transaction has replaced a row that it
+    /// deleted.
+    public void recognizeReplacements(Predicate<Bytes> test) {
+        reads.isReplacement = test;
     }
 
     /// Makes the commit fail if a lock on an absent key was lost.

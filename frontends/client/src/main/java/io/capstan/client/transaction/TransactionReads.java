@@ -21,8 +21,10 @@ import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.transaction.WaitPolicy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads for one run of a transaction, remembers what it read, and keeps its snapshot.
@@ -45,10 +48,18 @@ final class TransactionReads {
     }
 
     private static final class KeptKeys {
-        final SortedSet<Bytes> present = new TreeSet<>();
+        final Map<Bytes, Row> present = new TreeMap<>();
         final List<Bytes> skipped = new ArrayList<>();
         boolean hasChanged;
     }
+
+    private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
+
+    /// A kept row with more versions since the snapshot is a conflict.
+    private static final int MAX_KEPT_VERSIONS = 32;
+
+    /// Whether a value is that of a new row, although its key had one just before.
+    Predicate<Bytes> isReplacement = value -> false;
 
     private final TransactionRequests requests;
     private final TransactionBuffer buffer;
@@ -239,12 +250,51 @@ final class TransactionReads {
 
     private Promise<LockedRows> fetchKept(TableBuffer table, List<Bytes> keys, KeptKeys newest) {
         return fetch(table, keys, Optional.empty())
-                .map(seen -> {
+                .then(seen -> {
                     newest.skipped.forEach(seen.rows()::remove);
-                    if (!newest.present.containsAll(seen.rows().keySet()))
-                        throw conflict("a locked row");
-                    return new LockedRows(seen.rows(), newest.skipped);
+                    return Promise.forEach(
+                                    seen.rows().values(),
+                                    row ->
+                                            requireOnlyUpdated(
+                                                    table, row, newest.present.get(row.key()), 0))
+                            .map(unused -> new LockedRows(seen.rows(), newest.skipped));
                 });
+    }
+
+    /// Walks back through the versions of a key, until it reaches the one of the snapshot.
+    private Promise<Nothing> requireOnlyUpdated(
+            TableBuffer table, Row seen, @Nullable Row later, int versions) {
+        if (later != null && !later.version().isAfter(snapshot)) return Promise.of(Nothing.NOTHING);
+        if (later == null
+                || versions == MAX_KEPT_VERSIONS
+                || (isReplacement.test(later.value()) && !later.value().equals(seen.value())))
+            throw conflict("a locked row");
+        var before =
+                new TransactionQuery.Read(
+                        new RowsToRead.Keys(List.of(seen.key())),
+                        ReadTime.exactly(new HybridTime(later.version().value() - 1)),
+                        Optional.empty());
+        return requests.read(table.table.id(), before)
+                .then(outcome ->
+                        requireOnlyUpdated(
+                                table,
+                                seen,
+                                ((RowsRead) done(outcome).result())
+                                        .rows().stream().findFirst().orElse(null),
+                                versions + 1));
+    }
+
+    /// When the first checked row expires, if that can be before the commit is decided.
+    Optional<HybridTime> nearExpiry() {
+        HybridTime first = null;
+        for (TableBuffer table : buffer.tables()) {
+            HybridTime its = table.firstExpiry(requests.checksAllReads()).orElse(null);
+            if (its != null && (first == null || first.isAfter(its))) first = its;
+        }
+        return Optional.ofNullable(first)
+                .filter(time ->
+                        time.millis() - latestRead.millis()
+                                < options.deadline().plus(CLOCK_MARGIN).toMillis());
     }
 
     private Promise<Boolean> canMoveSnapshot() {
@@ -285,7 +335,10 @@ final class TransactionReads {
         HybridTime before = table.versions.get(key);
         if (before != null && !before.equals(version) && (!isReadCommitted() || table.knows(key)))
             throw conflict("key " + key);
-        if (before != null || buffer.countRead()) table.versions.put(key, version);
+        if (before == null && !buffer.countRead()) return;
+        table.versions.put(key, version);
+        if (row != null && row.expires()) table.keyExpiries.put(key, row.expiry());
+        else if (before != null) table.keyExpiries.remove(key);
     }
 
     /// Locks keys for writing without reading them, so that a commit need not compete for them.
@@ -331,7 +384,7 @@ final class TransactionReads {
                             since)
                     .map(outcome -> {
                         RowsRead read = (RowsRead) done(outcome).result();
-                        read.rows().forEach(row -> kept.present.add(row.key()));
+                        read.rows().forEach(row -> kept.present.put(row.key(), row));
                         kept.skipped.addAll(read.skipped());
                         kept.hasChanged |= read.changed();
                         missing.addAll(read.unread());
@@ -399,6 +452,11 @@ final class TransactionReads {
                             if (isReadCommitted() && !isRequired && !options.linearizable()) return;
                             if (!buffer.countRead()) return;
                             table.pages.add(covered);
+                            read.rows().stream()
+                                    .filter(Row::expires)
+                                    .map(Row::expiry)
+                                    .min(Comparator.naturalOrder())
+                                    .ifPresent(first -> table.pageExpiries.put(covered, first));
                             if (isRequired) table.requiredPages.add(covered);
                         })
                 .map(read ->

@@ -22,6 +22,7 @@ import io.capstan.core.transaction.TransactionLimits;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /// Sends the requests of one transaction within its deadline, and numbers its attempts.
 final class TransactionRequests {
@@ -49,6 +50,9 @@ final class TransactionRequests {
 
     /// It never commits, so it has no deadline, and a deadlock does not end it.
     boolean onlyHoldsLocks;
+
+    /// See [CommitRequest#latestStep].
+    Optional<HybridTime> latestStep = Optional.empty();
 
     /// Those that its commit may take.
     CommitShortcuts shortcuts = CommitShortcuts.NONE;

@@ -508,7 +508,7 @@ public final class StoredTable
                 || definition.isPartitioned();
     }
 
-    boolean hasRowVersions() {
+    public boolean hasRowVersions() {
         return names != null
                 && definition.storage().keyspace().transactional()
                 && !definition.storage().isKeyValueTable()

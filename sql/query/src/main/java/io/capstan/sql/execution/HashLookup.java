@@ -17,11 +17,17 @@ public record HashLookup(
         StateCache cache,
         @Nullable Operator indexed)
         implements Operator {
-    private record Table(JoinTable rows, boolean isComplete) {}
+    private record Table(JoinTable rows, boolean isComplete, Object settings) {}
 
     @Override
     public Cursor newCursor(Execution execution, int demand) {
         Table table = cache.get(execution, Table.class, memory -> read(memory, execution));
+
+        // Its conditions may read a setting that the query changes for each outer row.
+        if (!table.settings().equals(execution.subquerySettings())) {
+            execution.set(cache.stateSlot(), null);
+            return newCursor(execution, demand);
+        }
         return table.isComplete() || indexed == null
                 ? table.rows().probe()
                 : indexed.open(execution, demand);
@@ -29,7 +35,7 @@ public record HashLookup(
 
     private Table read(MemoryBudget memory, Execution execution) {
         var rows = new JoinTable(slots, match, memory, execution);
-        return new Table(rows, rows.fill(input, indexed == null));
+        return new Table(rows, rows.fill(input, indexed == null), execution.subquerySettings());
     }
 
     @Override

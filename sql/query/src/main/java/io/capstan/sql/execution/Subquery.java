@@ -52,6 +52,14 @@ public record Subquery(
 
     @Override
     public @Nullable Object evaluate(Execution execution) {
+        Object outer = execution.subquerySettings();
+        execution.setSubquerySettings(execution.functions().settingsState());
+        Object result = recallOrRun(execution);
+        execution.setSubquerySettings(outer);
+        return result;
+    }
+
+    private @Nullable Object recallOrRun(Execution execution) {
         if (operands.isEmpty() || volatility == Volatility.VOLATILE) return run(execution);
         for (Expression operand : operands) {
             if (!(operand instanceof SlotValue)) return run(execution);
@@ -61,7 +69,7 @@ public record Subquery(
                         ? earlier
                         : new SubqueryResults(execution.memory().newShare());
         execution.set(resultsSlot, results);
-        results.follow(execution.context().functions().settingsState());
+        results.follow(execution.subquerySettings());
         return results.get(Expressions.evaluate(operands, execution), () -> run(execution));
     }
 

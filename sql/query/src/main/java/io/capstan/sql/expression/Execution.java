@@ -27,6 +27,7 @@ public final class Execution {
     private int steps;
 
     private boolean rowByRow;
+    private Object subquerySettings = "";
 
     public Execution(StatementContext context, @Nullable Object[] parameters, int slotCount) {
         this.context = context;
@@ -114,6 +115,15 @@ public final class Execution {
 
     public @Nullable ExecutionStatistics statistics() {
         return statistics;
+    }
+
+    /// Those with which the innermost running subquery has begun.
+    public Object subquerySettings() {
+        return subquerySettings;
+    }
+
+    public void setSubquerySettings(Object settings) {
+        subquerySettings = settings;
     }
 
     public void goRowByRow() {

@@ -6,6 +6,7 @@ import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.Replacements;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.AccessList;
@@ -43,6 +44,7 @@ public final class SqlTransaction {
     private final QuorumWrites quorumWrites;
     private final TransactionCatalog schema;
     private final SkippedLocks skipped = new SkippedLocks();
+    private final Replacements replacements = new Replacements();
     private final CatalogVerifier verifier;
     private final TableProtection protection;
     private final RowLocker rowLocks;
@@ -193,6 +195,10 @@ public final class SqlTransaction {
 
     public ReadTables readTables() {
         return readTables;
+    }
+
+    public Replacements replacements() {
+        return replacements;
     }
 
     public RowLocker rowLocks() {

@@ -3,6 +3,7 @@ package io.capstan.sql.table.write;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.ChunkedValue;
+import io.capstan.sql.layout.Replacements;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.StoredTable;
@@ -289,6 +290,10 @@ public sealed class TableWriter permits TreeWriter {
 
     private void remove(KeyedRow row, @Nullable KeyedRow successor) {
         buffer.write(row.key(), null);
+        if ((successor == null || !successor.key().equals(row.key()))
+                && !stored.hasRowId()
+                && stored.hasRowVersions())
+            context.transaction().replacements().noteRemoval(row.key());
         if (successor != null && !successor.key().equals(row.key())) buffer.recordMove(row.key());
         for (BoundIndex.Entry entry : row.entriesNotIn(successor))
             if (isOwn(entry)) buffer.write(entry.key(), null);
@@ -303,7 +308,12 @@ public sealed class TableWriter permits TreeWriter {
             KeyedRow row, @Nullable KeyedRow predecessor, List<ChunkedValue> earlier) {
         if (!stored.hasRowId() && buffer.current(row.key()) != null)
             throw duplicate(table.definition().primaryKey().orElseThrow(), row, predecessor);
-        buffer.write(row.key(), rules.encoder().encode(row, earlier));
+        Bytes value = rules.encoder().encode(row, earlier);
+        buffer.write(
+                row.key(),
+                context.transaction().replacements().isDue(row.key()) && stored.hasRowVersions()
+                        ? Replacements.mark(value)
+                        : value);
         for (BoundIndex.Entry entry : row.entriesNotIn(predecessor)) {
             if (entry.needsCheck() && isTaken(entry.index().definition(), entry.key(), row))
                 throw duplicate(entry.index().definition(), row, predecessor);

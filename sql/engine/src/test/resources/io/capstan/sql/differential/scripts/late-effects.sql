@@ -47,3 +47,10 @@ insert into child values (5), (6);
 set constraints all immediate;
 commit;
 table parent;
+
+-- A subquery sees the setting of its own row, also once it would rather use a hash table.
+create table tenant as select g id, 0 as least from generate_series(1, 40) g;
+create table sale as select id tenant, 10 * id amount, 0 shop from tenant;
+set app.tenant = 1;
+select set_config('app.tenant', id::text, true), (select sum(amount) from sale where tenant = current_setting('app.tenant')::int and amount > t.least) from tenant t;
+select set_config('app.tenant', id::text, true), (select sum(amount) from sale where tenant = current_setting('app.tenant')::int and shop = t.least) from tenant t;
