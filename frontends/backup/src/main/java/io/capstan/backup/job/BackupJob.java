@@ -157,7 +157,7 @@ public final class BackupJob {
         for (SavedTable table : since.map(Manifest::tables).orElse(List.of()))
             if (table.layers().size() < MAX_LAYERS) saved.put(table.name(), table);
         Snapshot snapshot = snapshot(selection, at);
-        reportExceptions(snapshot);
+        reportExceptions(snapshot, at.isPresent());
         try (BackupWriter writer = begin(snapshot)) {
             for (pass = 1; ; pass++) {
                 Optional<String> problem;
@@ -229,7 +229,7 @@ public final class BackupJob {
         leftOut.put(gap.table(), gap);
     }
 
-    private void reportExceptions(Snapshot snapshot) {
+    private void reportExceptions(Snapshot snapshot, boolean isTimeChosen) {
         for (TableEntry table : snapshot.tables()) {
             if (snapshot.isPointInTime(table)) continue;
             if (Snapshot.omitsRows(table))
@@ -240,6 +240,14 @@ public final class BackupJob {
                 progress.notice(
                         table.name()
                                 + " is not saved as of one time: that needs cluster version 4");
+            else if (isTimeChosen)
+                progress.notice(
+                        table.name()
+                                + " is taken as it is now: "
+                                + (table.policy().has(Trait.IN_MEMORY)
+                                        ? "memory"
+                                        : table.policy().replication())
+                                + " tables keep no old versions");
         }
     }
 
