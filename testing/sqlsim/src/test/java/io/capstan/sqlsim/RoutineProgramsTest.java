@@ -74,6 +74,9 @@ class RoutineProgramsTest extends SimulatedSqlCases {
                     assertThat(expected).as(program.get(i)).doesNotMatch("42...");
                     if (aborts) abortSoon(session, points);
                     String actual = answer(new SentStatement(session, program.get(i)));
+                    if (expected.matches("[0-9A-Z]{5}")
+                            || program.get(i).matches("commit|rollback.*|do .*exception.*"))
+                        reseed(session, reference);
                     if (actual.equals(expected)) continue;
                     differences.add(
                             "%s\nseed %s: %s instead of %s\n"
@@ -120,6 +123,14 @@ class RoutineProgramsTest extends SimulatedSqlCases {
         }
         assertThat(onThread.completedOnLoop()).isZero();
         assertThat(onLoop.completedOnLoop()).as("more than BEGIN and COMMIT").isGreaterThan(COUNT);
+    }
+
+    /// Rows are checked in batches, so a statement that fails may have drawn more random numbers
+    /// than in PostgreSQL.
+    private void reseed(SqlConnection session, ReferenceSession reference) throws Exception {
+        String sql = "select count(setseed(0.5))";
+        var _ = reference.run(sql);
+        var _ = answer(new SentStatement(session, sql));
     }
 
     private List<String> answers(SqlConnection session, long seed, String... splits) {
