@@ -5,17 +5,16 @@
 . "$(dirname "${BASH_SOURCE[0]}")/redis/nodes.sh"
 
 [ $# -gt 0 ] || set -- bullmq sidekiq
-use_valkey
 for name; do "use_$name"; done
 export JOBS=100000
 
 without_election() {
     local shard before
-    quietly cli 1 flushdb
+    timeout 900 "$@" fill
     shard=$(shard_of redis.0)
     sleep 3
     before=$(elections "$shard" 1 2 3)
-    timeout 900 "$@"
+    timeout 900 "$@" clean
     sleep 3
     [ "$before" -gt 0 ] && [ "$(elections "$shard" 1 2 3)" = "$before" ] || fail "redis.0 had an election"
 }

@@ -20,8 +20,12 @@ async function completeOne(queue, options) {
 (async () => {
   const redis = new Redis(first);
   const queue = new Queue('mail', { connection: first });
-  await completeOne(queue, {});
-  for (let from = 0; from < process.env.JOBS; from += 25000) await redis.eval(copy, 0, from);
+  if (process.argv[2] === 'fill') {
+    await completeOne(queue, {});
+    for (let from = 0; from < process.env.JOBS; from += 25000) await redis.eval(copy, 0, from);
+    process.exit();
+  }
+  assert(await queue.getCompletedCount() > process.env.JOBS);
   console.time('removeOnComplete');
   await completeOne(queue, { removeOnComplete: { count: 1000 } });
   console.timeEnd('removeOnComplete');

@@ -10,8 +10,13 @@ def job(number)
                     error_class: 'Net::ReadTimeout', error_message: 'the mail server did not answer', failed_at: number)
 end
 
-(1..Integer(ENV['JOBS'])).each_slice(25_000) { |some| Sidekiq.redis { |redis| redis.zadd('dead', some.map { |n| [n, job(n)] }) } }
+if ARGV == ['fill']
+  (1..Integer(ENV['JOBS'])).each_slice(25_000) { |some| Sidekiq.redis { |redis| redis.zadd('dead', some.map { |n| [n, job(n)] }) } }
+  exit
+end
+
 dead = Sidekiq::DeadSet.new
+abort 'the dead jobs are missing' if dead.size < Integer(ENV['JOBS'])
 began = Time.now
 dead.kill(job(0), notify_failure: false)
 puts "DeadSet#kill: #{(Time.now - began).round(1)}s"

@@ -46,6 +46,8 @@ public final class ProgramStateMachine {
     /// A snapshot of a memory table passes about so many rows in the time of a program's step.
     private static final int SNAPSHOT_ROWS_PER_STEP = 8;
 
+    private static final int MANY_WRITES = 8_192;
+
     /// Ends a run that has met a prepared transaction.
     private static final class Blocked extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -120,7 +122,8 @@ public final class ProgramStateMachine {
                 case ProgramRun.Failed failed -> recorded(command, failed.refusal(call.kind()));
                 case ProgramRun.Returned(Bytes output, List<Mutation> writes, _) -> {
                     requireUnreserved(new Command.EvaluatedWrite(command.tag(), writes));
-                    if (known.isLong(call)) shard.rows().writeMany(writes, stamp, history);
+                    if (writes.size() > known.limits().scaled(MANY_WRITES) && known.isLong(call))
+                        shard.rows().writeMany(writes, stamp, history);
                     else KvStateMachine.write(writes, shard.rows().writes(stamp, history));
                     yield recorded(command, output, index, stamp);
                 }

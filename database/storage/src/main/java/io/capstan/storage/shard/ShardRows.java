@@ -208,10 +208,9 @@ public final class ShardRows {
         return changes.writesAt(stamp, history);
     }
 
-    /// For so many writes that a search for [DeletedRanges] among them would stall the loop.
+    /// See [UnflushedVersions#writeMany].
     void writeMany(List<Mutation> writes, HybridTime stamp, RunningDigest history) {
-        changes.deletedRanges()
-                .withoutSearch(() -> KvStateMachine.write(writes, writes(stamp, history)));
+        changes.writeMany(() -> KvStateMachine.write(writes, writes(stamp, history)));
     }
 
     /// The log has reached this stamp, which decides which of the newest rows have expired.

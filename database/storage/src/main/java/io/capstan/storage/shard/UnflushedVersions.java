@@ -35,6 +35,7 @@ final class UnflushedVersions {
     private final TreeMap<Bytes, Optional<Row>> newest = new TreeMap<>();
 
     private int versionsInNewest;
+    private boolean bypassesCaches;
     private long bytes;
     private DeletedRanges deletedRanges = new DeletedRanges();
     private HybridTime logTime = HybridTime.ZERO;
@@ -58,8 +59,7 @@ final class UnflushedVersions {
     /// Stored rows have changed without passing through here.
     void forgetStoredRows() {
         Invariant.check(isEmpty(), "stored rows change below unflushed ones");
-        cache = sharedCache.newPartition();
-        scanned.clear();
+        forgetCachedRows();
         deadlines = null;
         deletedRanges = new DeletedRanges();
     }
@@ -68,8 +68,15 @@ final class UnflushedVersions {
         return cache.contains(routingKey);
     }
 
-    DeletedRanges deletedRanges() {
-        return deletedRanges;
+    private void forgetCachedRows() {
+        cache = sharedCache.newPartition();
+        scanned.clear();
+    }
+
+    /// For so many writes that caching them, or a search for [DeletedRanges], would stall the loop.
+    void writeMany(Runnable writes) {
+        bypassesCaches = true;
+        deletedRanges.withoutSearch(writes);
     }
 
     ScanCache.Partition scanned() {
@@ -134,10 +141,13 @@ final class UnflushedVersions {
     /// The store holds the changes now. `store`: to look for ranges of deleted rows there.
     void clear(KvStore.View store) {
         toClean.addAll(versions.stream().map(Version::routingKey).toList());
-        for (Version each : versions) {
-            cache.update(each.routingKey(), each.row());
-            scanned.written(each.storeKey(), each.stored());
-        }
+        if (bypassesCaches) forgetCachedRows();
+        else
+            for (Version each : versions) {
+                cache.update(each.routingKey(), each.row());
+                scanned.written(each.storeKey(), each.stored());
+            }
+        bypassesCaches = false;
         versions.clear();
         bytes = 0;
         newest.clear();

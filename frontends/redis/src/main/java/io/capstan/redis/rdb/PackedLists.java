@@ -69,7 +69,8 @@ public final class PackedLists {
             int start = in.position() - 1;
             in.allocate(ELEMENT_BYTES);
             elements.add(listpackElement(code, in));
-            in.raw(trailerBytes(in.position() - start));
+            // Some servers write a leading zero before a length whose bits are all set.
+            if (in.raw(trailerBytes(in.position() - start)).at(0) == 0) in.raw(1);
         }
         RdbReader.require(in.isAtEnd());
         return elements;
@@ -85,11 +86,9 @@ public final class PackedLists {
         return Numbers.print(in.littleEndian(code == 0xf4 ? 8 : code - 0xef));
     }
 
-    /// A length has seven bits in each byte. Except for 127, one with all bits set takes another.
+    /// A length has seven bits in each byte.
     private static int trailerBytes(int length) {
-        return length <= 127
-                ? 1
-                : Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(length + 1), 7);
+        return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(length), 7);
     }
 
     public static Bytes listpack(List<Bytes> elements) {
