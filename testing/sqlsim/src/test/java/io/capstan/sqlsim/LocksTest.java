@@ -427,6 +427,15 @@ class LocksTest extends SimulatedSqlCases {
     }
 
     @Test
+    void thatHoldsAlsoIfItWritesFirst() {
+        run(one, "begin", "table log");
+        SentStatement alter = waiting(two, "alter table log add x int");
+        pass(2);
+        run(one, "insert into log values (1)", "truncate log", "commit");
+        assertThat(answer(alter)).isEqualTo("0");
+    }
+
+    @Test
     void aStatementThatWritesWaitsForTheLockOfATableThatItReads() {
         run(one, "begin", "lock t", "update t set n = 12");
         SentStatement insert =

@@ -85,13 +85,17 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
             present.rows(prefix).keySet().forEach(key -> write(key, null));
             saved.rows(prefix).forEach(this::write);
         }
-        Bytes savedId = saved.row(StorageKeys.NEXT_ID);
-        Bytes presentId = present.row(StorageKeys.NEXT_ID);
-        if (savedId != null && (presentId == null || savedId.longAt(0) > presentId.longAt(0)))
-            write(StorageKeys.NEXT_ID, savedId);
+        keepLarger(StorageKeys.NEXT_ID, saved);
+        keepLarger(StorageKeys.TRANSACTION_NUMBER, saved);
         write(StorageKeys.CATALOG_VERSION, Bytes.ofLong(version()));
         write(StoredCatalog.RESTORE_MARK, null);
         if (present.row(StoredCatalog.WRITE_LEASE) != null) write(StoredCatalog.WRITE_LEASE, null);
+    }
+
+    private void keepLarger(Bytes counter, StoredCatalog saved) {
+        Bytes then = saved.row(counter);
+        Bytes now = present.row(counter);
+        if (then != null && (now == null || then.longAt(0) > now.longAt(0))) write(counter, then);
     }
 
     private void publish(TableDefinition table) {

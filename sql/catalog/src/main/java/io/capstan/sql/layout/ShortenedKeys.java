@@ -15,15 +15,25 @@ public final class ShortenedKeys {
     /// Leaves room for the key of a row behind a shortened key.
     public static final int HEAD_BYTES = 3_900;
 
-    public static final int SHORTENED_BYTES = HEAD_BYTES + 32;
-
     private ShortenedKeys() {}
 
     public static Bytes shorten(Bytes key) {
-        if (key.length() <= RequestLimits.MAX_KEY_BYTES) return key;
+        return key.length() <= RequestLimits.MAX_KEY_BYTES ? key : head(key).concat(hash(key));
+    }
+
+    /// The key of an entry in an index that is not unique. Long `values` stay its prefix if a hash
+    /// fits behind them: the checks of constraints search by them.
+    public static Bytes ofEntry(Bytes values, Bytes pointer) {
+        Bytes whole = values.concat(pointer);
+        return shorten(
+                whole.length() > RequestLimits.MAX_KEY_BYTES && isLong(values)
+                        ? values.concat(hash(pointer))
+                        : whole);
+    }
+
+    private static Bytes hash(Bytes key) {
         try {
-            return head(key)
-                    .concat(Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(key.toArray())));
+            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(key.toArray()));
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(impossible);
         }

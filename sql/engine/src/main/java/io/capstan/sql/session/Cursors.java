@@ -93,7 +93,18 @@ final class Cursors {
             result.failRest(() -> failure);
             throw failure;
         }
-        if (routineWrites == writesBefore) return;
+        if (routineWrites != writesBefore) noteEarlyWrites(result, savepoint);
+    }
+
+    long routineWrites() {
+        return routineWrites;
+    }
+
+    void noteEarlyWrites(StatementResult result) {
+        noteEarlyWrites(result, lastSavepoint);
+    }
+
+    private void noteEarlyWrites(StatementResult result, long savepoint) {
         withEarlyWrites.removeIf(earlier -> earlier.rows().wasReadCompletely());
         withEarlyWrites.add(new Detached(result, savepoint));
     }

@@ -66,19 +66,10 @@ final class DeclareCommand implements Plan {
         if (declare.options().held()) context.requireUnrestricted("create a cursor WITH HOLD");
         Cursors cursors = context.state().cursors();
         cursors.requireRoomFor(declare.name());
-        Optional<RowPlan.Unfinished> unfinished =
-                declare.options().held()
-                        ? Optional.empty()
-                        : plan.runWithoutLateOutputs(parameters);
         StatementResult rows =
-                unfinished
-                        .map(RowPlan.Unfinished::rows)
-                        .orElseGet(() -> plan.runAsCursor(parameters, 0));
-        if (unfinished.isPresent()) {
-            cursors.detachRunning(context.memoryLimitBytes());
-            rows.finishRowsWith(
-                    row -> context.asPartOfFetch(() -> unfinished.get().finisher().apply(row)));
-        }
+                declare.options().held()
+                        ? plan.runAsCursor(parameters, 0)
+                        : new FetchedRows(context, plan).open(parameters, 0);
         if (declare.options().held()) cursors.hold(rows, context.memoryLimitBytes());
         context.forbidRepetition();
         cursors.declare(

@@ -213,13 +213,14 @@ final class PlannedStatement implements PreparedStatement {
         return ConcurrentIndexes.needsOneStep(ddl, context.names());
     }
 
-    boolean canLockAsFetched() {
-        return context.state().isInBlock()
-                && lastPlan() instanceof RowPlan rows
-                && rows.canLockAsFetched();
+    /// Whether its locks or writes depend on how many rows are fetched.
+    boolean dependsOnFetches() {
+        return lastPlan() instanceof RowPlan rows
+                && (rows.mayWriteForEachRow()
+                        || (context.state().isInBlock() && rows.canLockAsFetched()));
     }
 
-    /// Only if it [#canLockAsFetched].
+    /// Only if it [#dependsOnFetches].
     StatementResult runAsCursor(@Nullable Object[] parameters, int firstRows) {
         enter();
         return hasRun(
@@ -227,8 +228,8 @@ final class PlannedStatement implements PreparedStatement {
                         .run(
                                 mode(false),
                                 () ->
-                                        ((RowPlan) planFor(parameters))
-                                                .runAsCursor(parameters, firstRows)));
+                                        new FetchedRows(context, (RowPlan) planFor(parameters))
+                                                .open(parameters, firstRows)));
     }
 
     /// Null if the statement needs a transaction.

@@ -253,17 +253,29 @@ final class RowPlan implements Plan {
 
     /// Empty, having done nothing, if the query has no such outputs.
     Optional<Unfinished> runWithoutLateOutputs(@Nullable Object[] parameters) {
-        if (!callsHaveEffects()
+        if (!(callsHaveEffects() || bound.isVolatile())
                 || bound.modifies()
                 || canLockAsFetched()
                 || !(body instanceof Reading(QueryPlan plan))) return Optional.empty();
         return LateOutputs.of(plan)
+                .filter(late -> callsHaveEffects() || late.advanceSequence())
                 .map(late -> {
                     Execution execution = start(parameters.clone());
                     return new Unfinished(
                             query(late.early(), late.early().open(execution), execution, SOME_ROWS),
                             row -> late.finish(row, execution.inPresentStatement()));
                 });
+    }
+
+    boolean mayWriteForEachRow() {
+        return body instanceof Reading && !bound.modifies() && callsVolatileRoutines();
+    }
+
+    /// For a cursor. The query's rows pass through `watch` as they are computed.
+    StatementResult runWatched(@Nullable Object[] parameters, UnaryOperator<RowCursor> watch) {
+        QueryPlan plan = ((Reading) body).plan();
+        Execution execution = start(parameters);
+        return query(plan, watch.apply(plan.open(execution)), execution, SOME_ROWS);
     }
 
     boolean callsHaveEffects() {

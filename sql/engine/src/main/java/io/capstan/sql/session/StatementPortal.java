@@ -69,7 +69,7 @@ final class StatementPortal implements Portal {
     @Override
     public void expectRows(int count) {
         if (result != null) result.lockedRows().expect(count);
-        else if (statement.canLockAsFetched()) firstRows = count;
+        else if (statement.dependsOnFetches()) firstRows = count;
     }
 
     @Override

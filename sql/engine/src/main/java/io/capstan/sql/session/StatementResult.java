@@ -8,6 +8,7 @@ import io.capstan.sql.spill.RowQueue;
 import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.type.Values;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
@@ -38,6 +39,10 @@ final class StatementResult {
     private LockedRows lockedRows = LockedRows.NONE;
     private @Nullable StatementMemory memory;
     private @Nullable UnaryOperator<@Nullable Object[]> finisher;
+
+    /// So many of the first buffered rows need no `finisher`.
+    private int finishedRows;
+
     private long bufferedBytes;
     private long rowCount;
     private boolean locksAsFetched;
@@ -84,15 +89,43 @@ final class StatementResult {
         finisher = function;
     }
 
+    /// Applies the function to the first rows now, as far as memory holds them.
+    void finishFirst(int count, UnaryOperator<@Nullable Object[]> function) {
+        List<@Nullable Object[]> finished = new ArrayList<>();
+        for (long bytes = 0;
+                finished.size() < count && bytes < MAX_HELD_BYTES && !buffered.isEmpty(); ) {
+            bufferedBytes -= sizeBytes(buffered.getFirst());
+            finished.add(function.apply(buffered.removeFirst()));
+            long size = sizeBytes(finished.getLast());
+            bytes += size;
+            bufferedBytes += size;
+        }
+        finished.reversed().forEach(buffered::addFirst);
+        finishedRows = finished.size();
+    }
+
     @Nullable Object @Nullable [] next() {
         @Nullable Object[] row = take();
-        return row == null || finisher == null ? row : finisher.apply(row);
+        if (row == null || finisher == null) return row;
+        if (finishedRows > 0) {
+            finishedRows--;
+            return row;
+        }
+        try {
+            return finisher.apply(row);
+        } catch (RuntimeException error) {
+            // After ROLLBACK TO, the reader must not go on without this row.
+            close();
+            failure = error;
+            throw error;
+        }
     }
 
     private @Nullable Object @Nullable [] take() {
         while (!buffered.isEmpty() && lockedRows.nextIsChanged()) {
             bufferedBytes -= sizeBytes(buffered.removeFirst());
             rowCount--;
+            if (finishedRows > 0) finishedRows--;
         }
         if (!buffered.isEmpty()) {
             bufferedBytes -= sizeBytes(buffered.getFirst());

@@ -57,4 +57,17 @@ class DatabaseTemplateTest {
         assertThat(admin.outcome("create database copy template seed")).isEqualTo("0A000");
         assertThat(admin.store().keyspaces()).isEqualTo(before);
     }
+
+    @Test
+    void transactionNumbersGoOnGrowingInTheCopy() {
+        TestDatabase seed = template("");
+        for (int i = 0; i < 3; i++)
+            seed.execute(
+                    "create table t%1$d (n bigint); insert into t%1$d values (0); update t%1$d set n = txid_current()"
+                            .formatted(i));
+        admin.execute("create database copy template seed");
+        admin.execute("drop database seed with (force)");
+        assertThat(admin.connect("copy").rows("select txid_current() > n from t2"))
+                .containsExactly("t");
+    }
 }

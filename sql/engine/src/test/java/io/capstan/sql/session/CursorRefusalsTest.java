@@ -2,6 +2,7 @@ package io.capstan.sql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.sql.api.Portal;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,5 +87,38 @@ class CursorRefusalsTest {
                                         + " from c; close c; end $$"))
                 .isEqualTo(outcome);
         assertThat(db.rows("select count(name) from slots")).containsExactly(left);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "select take(pos) from slots, 2, COMMIT, 1",
+        "select take(pos) from slots for update, 2, COMMIT, 1",
+        "select from slots where take(pos) > 0, 2, 0A000, 3",
+        "select from slots where take(pos) > 0, 3, COMMIT, 0"
+    })
+    void thatHoldsAlsoForAPortal(String query, int fetched, String outcome, String left) {
+        db.execute("begin");
+        Portal portal = db.prepare(query).bind(new Object[0]);
+        for (int i = 0; i < fetched; i++) {
+            portal.expectRows(1);
+            assertThat(portal.next()).isNotNull();
+        }
+        portal.close();
+        assertThat(db.outcome("commit")).isEqualTo(outcome);
+        assertThat(db.rows("select count(name) from slots")).containsExactly(left);
+    }
+
+    @Test
+    void thatHoldsAlsoForACursorOutsideARoutine() {
+        db.execute("begin; declare c cursor for select from slots where take(pos) > 0; fetch c");
+        assertThat(db.outcome("commit")).isEqualTo("0A000");
+    }
+
+    @Test
+    void aCursorDoesNotSkipTheRowWhoseFunctionHasFailed() {
+        db.execute(
+                "begin; declare c cursor for select look(1 / (pos - 20)) from slots; savepoint s");
+        assertThat(db.outcome("fetch 2 c")).isEqualTo("22012");
+        assertThat(db.outcome("rollback to s; fetch c")).isEqualTo("22012");
     }
 }

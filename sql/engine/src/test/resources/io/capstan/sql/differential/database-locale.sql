@@ -102,3 +102,5 @@ reset enable_seqscan;
 create table link (url varchar(2048) unique);
 insert into link select left(string_agg(md5(g::text), ''), 2040) || n from generate_series(1, 70) g, unnest('{a,B,c}'::text[]) n group by n;
 select right(url, 1) from link order by url limit 2; -- ordered
+select jsonb_agg(distinct data) from fruit where id % 150 = 1;
+select 'É' collate ucs_basic ilike 'é';

@@ -373,7 +373,7 @@ record FunctionBinder(ExpressionBinder binder) {
                                             arguments.get(i),
                                             Exprs.start(call.arguments().get(i))));
             if (!call.name().name().equals("count") && !Expressions.isVolatile(value)) {
-                order.add(Ordering.ascending(value));
+                order.add(Ordering.ascending(SortKeys.inSortType(value, binder.coercions())));
             }
         }
         return order;

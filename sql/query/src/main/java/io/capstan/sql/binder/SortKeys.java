@@ -15,9 +15,9 @@ final class SortKeys {
     private SortKeys() {}
 
     static Ordering ordering(Expression value, SortKey key, Coercions coercions) {
-        SqlType sortType = coercions.namespace().functions().sortType(value.type());
-        if (!sortType.equals(value.type()))
-            return new Ordering(relabeled(value, sortType), key.descending(), key.nullsFirst());
+        Expression sorted = inSortType(value, coercions);
+        if (!sorted.type().equals(value.type()))
+            return new Ordering(sorted, key.descending(), key.nullsFirst());
         Collation collation = value.type().collation();
         boolean needsCodePoints =
                 key.ignoresCollation() && collation != null && !collation.isByCodePoints();
@@ -37,5 +37,10 @@ final class SortKeys {
                 Casts.find(type, type, CastContext.ASSIGNMENT).orElseThrow(),
                 type,
                 CastContext.ASSIGNMENT);
+    }
+
+    static Expression inSortType(Expression value, Coercions coercions) {
+        SqlType sortType = coercions.namespace().functions().sortType(value.type());
+        return sortType.equals(value.type()) ? value : relabeled(value, sortType);
     }
 }

@@ -5,11 +5,14 @@ import io.capstan.sql.execution.Limit;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Subplan;
 import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.UserRoutine;
+import io.capstan.sql.function.Volatility;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +46,7 @@ public record LateOutputs(
         late.forEach(output -> needed.add(output.value()));
         if (late.isEmpty()
                 || needed.stream()
-                        .anyMatch(value -> Expressions.anyMatch(value, Subquery.class::isInstance)))
+                        .anyMatch(value -> Expressions.anyMatch(value, LateOutputs::readsSnapshot)))
             return Optional.empty();
         Operator rest =
                 Compute.of(
@@ -59,6 +62,23 @@ public record LateOutputs(
                         inputs,
                         late,
                         plan.subplan().outputs()));
+    }
+
+    private static boolean readsSnapshot(Expression node) {
+        return node instanceof Subquery
+                || (node instanceof Call call
+                        && call.function().definition().body() instanceof UserRoutine.Body
+                        && call.volatility() == Volatility.STABLE);
+    }
+
+    public boolean advanceSequence() {
+        return late.stream()
+                .anyMatch(output ->
+                        Expressions.anyMatch(
+                                output.value(),
+                                node ->
+                                        node instanceof Call call
+                                                && call.function().name().equals("nextval")));
     }
 
     public @Nullable Object[] finish(@Nullable Object[] earlyRow, Execution execution) {

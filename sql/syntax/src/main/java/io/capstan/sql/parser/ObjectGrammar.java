@@ -27,8 +27,11 @@ final class ObjectGrammar {
                     kind, in.list(_ -> name(in, kind)), ifExists, cascade(in), concurrently);
         }
         QualifiedName name = name(in, kind);
-        if (in.atAny("with", "(")) {
-            throw in.unsupported("DROP DATABASE with options");
+        // Every drop ends the database's sessions.
+        if (in.accept("with") || in.at("(")) {
+            in.expect("(");
+            in.expect("force");
+            in.expect(")");
         }
         return new Ddl.Drop(kind, List.of(name), ifExists, false, false);
     }

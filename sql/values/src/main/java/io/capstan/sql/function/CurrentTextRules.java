@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class CurrentTextRules {
     private static final Pattern USES_LETTERS =
             Pattern.compile("!?~(~?\\*)?|regexp_\\w+|substring");
+    private static final List<String> ASCII_COLLATIONS = List.of("C", "POSIX", "ucs_basic");
     private static final List<String> ORDERING = List.of("<", "<=", ">=", ">");
 
     /// No index has this order.
@@ -65,7 +66,7 @@ public final class CurrentTextRules {
         Collation collation = text.collation();
         return (collation == null
                         ? text.kind() == TypeKind.NAME
-                        : collation.name().equals("C") || collation.name().equals("POSIX"))
+                        : ASCII_COLLATIONS.contains(collation.name()))
                 && USES_LETTERS.matcher(call.name()).matches();
     }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ public final class TableLocks {
     private @Nullable TableLockHolder holder;
     private @Nullable Request postponed;
     private final Map<Integer, TableLockMode> shared = new TreeMap<>();
+    private final Set<Integer> sharedForReading = new TreeSet<>();
     private @Nullable KvTransaction sharer;
 
     /// Where `sharer` has asked for the lock of each table.
@@ -146,6 +148,7 @@ public final class TableLocks {
         KvLocks.Sharing result = transaction.locks().share(keysOf(oid, mode));
         if (result != KvLocks.Sharing.REFUSED) {
             shared.put(oid, mode);
+            if (mode == TableLockMode.ACCESS_SHARE) sharedForReading.add(oid);
             publish(null);
         }
         return result;
@@ -171,7 +174,8 @@ public final class TableLocks {
         else shared.remove(oid);
         publish(null);
         KvLocks locks = Objects.requireNonNull(sharer).locks();
-        if (!keepsReading) locks.unshare(keysOf(oid, TableLockMode.ACCESS_SHARE));
+        if (!keepsReading && sharedForReading.remove(oid))
+            locks.unshare(keysOf(oid, TableLockMode.ACCESS_SHARE));
         locks.unshare(keysOf(oid, TableLockMode.ROW_SHARE));
         locks.unshare(keysOf(oid, TableLockMode.ROW_EXCLUSIVE));
     }
@@ -180,6 +184,7 @@ public final class TableLocks {
     void ended(KvTransaction transaction) {
         if (!transaction.equals(sharer)) return;
         shared.clear();
+        sharedForReading.clear();
         places.clear();
         sharer = null;
         publish(null);
@@ -190,13 +195,23 @@ public final class TableLocks {
     void lock(RelationDefinition relation, TableLockMode mode, Wait wait) {
         database.waitLimit().requireThread();
         TableLockMode sharedMode = shared.get(relation.oid());
-        if (sharedMode == TableLockMode.ACCESS_SHARE
-                ? mode == TableLockMode.ACCESS_EXCLUSIVE
-                : sharedMode != null) {
-            lockOwn(relation, Objects.requireNonNull(sharedMode), Wait.AT_ONCE);
-            unshare(relation.oid(), false);
+        if (sharedMode != null && sharedMode != TableLockMode.ACCESS_SHARE) {
+            lockOwn(relation, sharedMode, Wait.AT_ONCE);
+            unshare(relation.oid(), sharedForReading.contains(relation.oid()));
         }
+        if (mode == TableLockMode.ACCESS_EXCLUSIVE && shared.containsKey(relation.oid()))
+            takeOverReadersKey(relation);
         lockOwn(relation, mode, wait);
+    }
+
+    /// Stronger modes lack that key. Whoever waits for it must not get it before this session.
+    private void takeOverReadersKey(RelationDefinition relation) {
+        TableLockMode mode = TableLockMode.ACCESS_SHARE;
+        if (!held.containsKey(relation.oid())) lockOwn(relation, mode, Wait.AT_ONCE);
+        else if (!acquire(
+                placesOf(relation, mode, Wait.AT_ONCE), relation.oid(), mode, Wait.AT_ONCE))
+            throw refusal(relation, Wait.AT_ONCE, false);
+        unshare(relation.oid(), false);
     }
 
     /// To wait alone, a first statement fails with a conflict, and [waits][#prepareRepetition] once

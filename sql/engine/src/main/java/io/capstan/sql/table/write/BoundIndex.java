@@ -96,10 +96,7 @@ final class BoundIndex {
         Bytes key = format.key(values);
         return List.of(
                 new Entry(
-                        this,
-                        unique ? key : ShortenedKeys.shorten(key.concat(pointer)),
-                        pointer,
-                        unique));
+                        this, unique ? key : ShortenedKeys.ofEntry(key, pointer), pointer, unique));
     }
 
     private List<Entry> invertedEntries(@Nullable Object[] values, Bytes pointer) {

@@ -54,3 +54,14 @@ create table sale as select id tenant, 10 * id amount, 0 shop from tenant;
 set app.tenant = 1;
 select set_config('app.tenant', id::text, true), (select sum(amount) from sale where tenant = current_setting('app.tenant')::int and amount > t.least) from tenant t;
 select set_config('app.tenant', id::text, true), (select sum(amount) from sale where tenant = current_setting('app.tenant')::int and shop = t.least) from tenant t;
+
+-- A stable function keeps the cursor's snapshot, and a sequence advances only for fetched rows.
+create function logged_before() returns bigint stable language sql as 'select count(*) from log';
+begin;
+declare c cursor for select coalesce(take(id), 0) + logged_before() from parent;
+declare d cursor for select nextval('numbers') from parent;
+insert into log values (1);
+fetch all from c;
+fetch d;
+commit;
+select nextval('numbers');
