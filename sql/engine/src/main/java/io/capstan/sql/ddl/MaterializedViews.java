@@ -22,7 +22,7 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.transaction.ReadTables;
+import io.capstan.sql.table.TableContext;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -110,7 +110,7 @@ record MaterializedViews(SchemaEdit edit) {
                 StatementBinder.forDefinitions(names.forView(view)).withPoliciesOf(names);
         QueryPlan query = binder.viewQuery(view);
         BoundStatement bound = binder.finish();
-        edit.context().transaction().readTables().lock(ReadTables.onlyRead(bound.needs()));
+        edit.context().transaction().readTables().lock(TableContext.onlyRead(bound.needs()));
         edit.context().useRows(bound.relations());
         new TableCreation(edit)
                 .fill(

@@ -15,7 +15,7 @@ import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TableConstraint;
-import io.capstan.sql.table.transaction.ReadTables;
+import io.capstan.sql.table.TableContext;
 import io.capstan.sql.table.write.TableBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,7 +70,7 @@ record TableCreation(SchemaEdit edit) {
         edit.put(table);
         new DirectoryTables(edit).update(edit.catalogOfStorage());
         if (!create.withData()) return OptionalLong.empty();
-        edit.context().transaction().readTables().lock(ReadTables.onlyRead(bound.needs()));
+        edit.context().transaction().readTables().lock(TableContext.onlyRead(bound.needs()));
         edit.context().useRows(bound.relations());
         long rows =
                 fill(

@@ -22,7 +22,7 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.StoredTable;
-import io.capstan.sql.table.transaction.ReadTables;
+import io.capstan.sql.table.TableContext;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.type.SqlType;
@@ -316,7 +316,7 @@ final class RowPlan implements Plan {
         context.transaction().local().announce(callsRoutines());
         for (TableDefinition table : tables()) context.transaction().announce(table);
         if (context.database().temporary().hasLostAny()) requireNoLostObject();
-        if (readOids == null) readOids = ReadTables.onlyRead(bound.needs());
+        if (readOids == null) readOids = TableContext.onlyRead(bound.needs());
         context.transaction().readTables().lock(readOids);
         if (bound.locksRows() && context.state().isInBlock()) requireLockableTables();
         if (!onlyReads()) context.allowStaging();

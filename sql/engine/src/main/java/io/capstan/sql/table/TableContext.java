@@ -1,17 +1,21 @@
 package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StatementView;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// What reading a stored table needs of the session. Every [StatementContext] that reaches this
@@ -55,5 +59,16 @@ public interface TableContext extends StatementContext {
                     view().reads(each);
                 }
         }
+    }
+
+    /// The oids of the relations that a statement reads, but neither writes nor locks.
+    static List<Integer> onlyRead(List<Need> needs) {
+        Set<Integer> oids = new LinkedHashSet<>();
+        for (Need need : needs)
+            if (!(need.relation() instanceof StoredTable table && table.isOfThePast()))
+                oids.add(need.relation().oid());
+        for (Need need : needs)
+            if (need.privileges() != SqlPrivilege.SELECT.bit()) oids.remove(need.relation().oid());
+        return List.copyOf(oids);
     }
 }

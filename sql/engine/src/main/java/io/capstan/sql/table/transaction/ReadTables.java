@@ -3,19 +3,14 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.layout.TableVersionRow;
-import io.capstan.sql.relation.Need;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvException;
-import io.capstan.sql.syntax.SqlPrivilege;
-import io.capstan.sql.table.StoredTable;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.Set;
 
 /// The tables and views that a transaction has read. It holds ACCESS SHARE on them, together with
 /// its node, so TRUNCATE and its like wait for the transaction, and it waits for them.
@@ -39,17 +34,6 @@ public final class ReadTables {
     /// The transaction can have several statements.
     void lockFromNowOn() {
         areLocked = true;
-    }
-
-    /// The oids of the relations that a statement reads, but neither writes nor locks.
-    public static List<Integer> onlyRead(List<Need> needs) {
-        Set<Integer> oids = new LinkedHashSet<>();
-        for (Need need : needs)
-            if (!(need.relation() instanceof StoredTable table && table.isOfThePast()))
-                oids.add(need.relation().oid());
-        for (Need need : needs)
-            if (need.privileges() != SqlPrivilege.SELECT.bit()) oids.remove(need.relation().oid());
-        return List.copyOf(oids);
     }
 
     /// Call it before a statement reads these relations.
