@@ -7,7 +7,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /// Shortens keys that the store would refuse: to their **head**, followed by the SHA-256 of the
-/// whole key.
+/// rest. The hash leaves out the storage id, which conversions and checks replace.
 ///
 /// So lookups and unique keys need nothing else. Keys with different heads keep their order. A scan
 /// sorts those with the same head by their rows. These bytes are stored: never change them.
@@ -18,7 +18,9 @@ public final class ShortenedKeys {
     private ShortenedKeys() {}
 
     public static Bytes shorten(Bytes key) {
-        return key.length() <= RequestLimits.MAX_KEY_BYTES ? key : head(key).concat(hash(key));
+        return key.length() <= RequestLimits.MAX_KEY_BYTES
+                ? key
+                : head(key).concat(hash(key.slice(HEAD_BYTES, key.length())));
     }
 
     /// The key of an entry in an index that is not unique. Long `values` stay its prefix if a hash

@@ -88,4 +88,15 @@ class ConversionTest {
 
         assertThat(writer.rows("TABLE t")).containsExactly("1", "2");
     }
+
+    @Test
+    void aLongKeyIsFoundAfterwardsOrPreventsTheConversion() {
+        db.execute("CREATE TABLE t (k text PRIMARY KEY); INSERT INTO t VALUES (repeat('k', 5000))");
+        assertThat(db.outcome("ALTER TABLE t SET (replication = 'quorum', conflict = 'lww')"))
+                .isEqualTo("54000");
+        assertThat(db.outcome("ALTER TABLE t SET (partitioning = 'directory')")).isEqualTo("54000");
+        db.execute("ALTER TABLE t SET (shards = 4)");
+        db.execute("CREATE TABLE c (k text REFERENCES t); INSERT INTO c TABLE t");
+        assertThat(db.rows("CHECK DATABASE")).isEmpty();
+    }
 }

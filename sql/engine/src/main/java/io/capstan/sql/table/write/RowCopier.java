@@ -6,6 +6,7 @@ import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.layout.PartitionedKeys;
+import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.schema.TableDefinition;
@@ -111,7 +112,7 @@ public final class RowCopier {
                                         format
                                                 .replacing(
                                                         targetKey(row),
-                                                        chunks.copy(row, targetKey(row), null),
+                                                        targetValue(row, null),
                                                         timestamp)
                                                 .stream())
                                 .toList());
@@ -140,7 +141,7 @@ public final class RowCopier {
         Set<Bytes> removed = ownEntries(copied);
         for (Change row : rows) {
             Bytes before = copied.get(targetKey(row));
-            Bytes value = chunks.copy(row, targetKey(row), before);
+            Bytes value = targetValue(row, before);
             chunks.removeUnused(targetKey(row), before, value);
             if (value == null) {
                 removed.add(targetKey(row));
@@ -195,6 +196,16 @@ public final class RowCopier {
                         keyspace,
                         keys.stream().map(key -> PartitionedKeys.stored(keyspace, key)).toList())
                 .iterator();
+    }
+
+    /// Fails for a shortened key, unless the target can have these too.
+    private @Nullable Bytes targetValue(Change row, @Nullable Bytes before) {
+        Bytes key = targetKey(row);
+        Bytes value = chunks.copy(row, key, before);
+        if (value != null && ShortenedKeys.isLong(key)) {
+            var _ = rules.keyed(chunks.decode(key, value));
+        }
+        return value;
     }
 
     private Bytes targetKey(Change row) {
