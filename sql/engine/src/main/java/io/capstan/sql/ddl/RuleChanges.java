@@ -24,7 +24,8 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TypeDefinition;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.type.Collation;
-import io.capstan.sql.type.TypeKind;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// Records where the [EarlierRules] end.
@@ -67,12 +68,14 @@ record RuleChanges(SchemaEdit edit) {
                 expression,
                 node ->
                         (node instanceof Call call
-                                        && CurrentTextRules.affect(call.function(), locale))
+                                        && CurrentTextRules.affect(
+                                                call.function(), operandTypes(node), locale))
                                 || (node instanceof ArrayComparison list
-                                        && CurrentTextRules.affect(list.operator(), locale))
+                                        && CurrentTextRules.affect(
+                                                list.operator(), operandTypes(node), locale))
                                 || (node instanceof Conditional.Extreme
                                         && locale != null
-                                        && node.type().kind() == TypeKind.JSONB));
+                                        && node.type().containsJsonb()));
     }
 
     /// Marks the objects to which the statement has given the name of a later built-in one.
@@ -106,5 +109,9 @@ record RuleChanges(SchemaEdit edit) {
     private static String name(CatalogEntry entry) {
         if (entry instanceof RelationDefinition relation) return relation.name();
         return entry instanceof SchemaObject object ? object.name() : "";
+    }
+
+    private static List<SqlType> operandTypes(Expression node) {
+        return node.operands().stream().map(Expression::type).toList();
     }
 }

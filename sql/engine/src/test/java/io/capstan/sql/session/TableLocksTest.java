@@ -330,6 +330,15 @@ class TableLocksTest {
                 .isEqualTo("X..");
     }
 
+    @Test
+    void aSingleWriteGetsTheTableThatTakesTheNameOfARenamedOne() {
+        one.execute("begin; alter table u rename to old; create table u (v int)");
+        var insert = two.blockedOutcome("insert into u values (1)");
+        one.execute("commit");
+        assertThat(insert.join()).isEqualTo("INSERT 0 1");
+        assertThat(one.rows("table u")).containsExactly("1");
+    }
+
     /// Tries each statement in a transaction of its own; X stands for one that would have to wait.
     private String refusals(List<String> statements) {
         var result = new StringBuilder();

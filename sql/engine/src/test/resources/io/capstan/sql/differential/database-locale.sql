@@ -96,6 +96,8 @@ select count(*) from fruit where data -> 'name' > '"b"' and data < '{"name": "C"
 select count(*) from fruit where (data, id) > ('{"name": "b"}', 0);
 select (array_agg(id order by data))[1], max(rank) filter (where id = 1) from (select *, rank() over (order by data) from fruit) s;
 select data from fruit union select '{"name": "Zebra"}' order by 1 limit 2; -- ordered
+select id from fruit order by row(data, id) limit 2; -- ordered
+select count(*) from (select data from fruit) a where a < row('{"name": "b"}'::jsonb);
 select greatest('"a"'::jsonb, '"B"'), array['"a"'::jsonb] < array['"B"'::jsonb];
 reset enable_seqscan;
 

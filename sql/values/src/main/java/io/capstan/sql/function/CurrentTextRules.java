@@ -27,19 +27,22 @@ public final class CurrentTextRules {
 
     private CurrentTextRules() {}
 
-    public static boolean affect(ResolvedCall call, @Nullable Collation ofDatabase) {
-        return matchesUnderC(call) || (ofDatabase != null && ordersJson(call));
+    /// `arguments` are their own types: those of a call lack the fields of a record.
+    public static boolean affect(
+            ResolvedCall call, List<SqlType> arguments, @Nullable Collation ofDatabase) {
+        return matchesUnderC(call) || (ofDatabase != null && ordersJson(call, arguments));
     }
 
     public static boolean knowsOnlyAscii(ResolvedCall call) {
         return call.definition().body() instanceof WithAsciiLetters;
     }
 
-    static ResolvedCall apply(ResolvedCall call, @Nullable Collation ofDatabase) {
-        if (call.definition().body() instanceof UserRoutine.Body || !affect(call, ofDatabase))
-            return call;
+    static ResolvedCall apply(
+            ResolvedCall call, List<SqlType> arguments, @Nullable Collation ofDatabase) {
+        if (call.definition().body() instanceof UserRoutine.Body
+                || !affect(call, arguments, ofDatabase)) return call;
         FunctionBody body = call.definition().body();
-        if (ofDatabase != null && ordersJson(call)) {
+        if (ofDatabase != null && ordersJson(call, arguments)) {
             SqlType collated = call.argumentTypes().getFirst().withStoredCollation(ofDatabase);
             body =
                     (JsonOrder)
@@ -55,9 +58,9 @@ public final class CurrentTextRules {
                 call.definition().with(body), call.argumentTypes(), call.resultType());
     }
 
-    private static boolean ordersJson(ResolvedCall call) {
+    private static boolean ordersJson(ResolvedCall call, List<SqlType> arguments) {
         return ORDERING.contains(call.name())
-                && call.argumentTypes().getFirst().kind() == TypeKind.JSONB;
+                && arguments.stream().anyMatch(SqlType::containsJsonb);
     }
 
     private static boolean matchesUnderC(ResolvedCall call) {

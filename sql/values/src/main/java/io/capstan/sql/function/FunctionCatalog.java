@@ -4,7 +4,6 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
-import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,7 +75,7 @@ public final class FunctionCatalog {
     /// The type by which values of this one sort. It differs only for `jsonb`, whose strings follow
     /// the database's locale.
     public SqlType sortType(SqlType type) {
-        return hasCurrentRules && defaultCollation != null && type.kind() == TypeKind.JSONB
+        return hasCurrentRules && defaultCollation != null && type.containsJsonb()
                 ? type.withStoredCollation(defaultCollation)
                 : type;
     }
@@ -193,7 +192,7 @@ public final class FunctionCatalog {
 
     private ResolvedCall resolve(FunctionDefinition definition, List<SqlType> arguments) {
         ResolvedCall call = withCollations(definition, arguments);
-        return hasCurrentRules ? CurrentTextRules.apply(call, defaultCollation) : call;
+        return hasCurrentRules ? CurrentTextRules.apply(call, arguments, defaultCollation) : call;
     }
 
     private ResolvedCall withCollations(FunctionDefinition definition, List<SqlType> arguments) {

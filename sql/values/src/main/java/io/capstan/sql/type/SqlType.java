@@ -302,6 +302,12 @@ public record SqlType(
                         collation);
     }
 
+    /// Itself, in its elements or in its fields.
+    public boolean containsJsonb() {
+        return kind == TypeKind.JSONB
+                || fields.stream().anyMatch(field -> field.type().containsJsonb());
+    }
+
     public boolean isCollatable() {
         return kind == TypeKind.ARRAY_DOMAIN ? element().isCollatable() : kind.category == 'S';
     }

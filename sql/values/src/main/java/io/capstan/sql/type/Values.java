@@ -46,7 +46,7 @@ public final class Values {
             case JSON -> KeyEncoding.encode(type, a).compareTo(KeyEncoding.encode(type, b));
             case HANDLED -> type.kind().handler().compare(type, a, b);
             case ARRAY -> compareArrays(type.element(), (ArrayValue) a, (ArrayValue) b);
-            case RECORD -> compareRecords((RecordValue) a, (RecordValue) b);
+            case RECORD -> compareRecords((RecordValue) a, (RecordValue) b, type.collation());
         };
     }
 
@@ -173,7 +173,7 @@ public final class Values {
         return shape;
     }
 
-    private static int compareRecords(RecordValue a, RecordValue b) {
+    private static int compareRecords(RecordValue a, RecordValue b, @Nullable Collation ofJson) {
         if (a.fields().size() != b.fields().size())
             throw new SqlException(
                     SqlState.DATATYPE_MISMATCH,
@@ -190,7 +190,13 @@ public final class Values {
                                 + other.displayName()
                                 + " at record column "
                                 + (i + 1));
-            int order = compareNullsLast(type, a.values().get(i), b.values().get(i));
+            int order =
+                    compareNullsLast(
+                            ofJson != null && type.containsJsonb()
+                                    ? type.withStoredCollation(ofJson)
+                                    : type,
+                            a.values().get(i),
+                            b.values().get(i));
             if (order != 0) return order;
         }
         return 0;

@@ -318,8 +318,8 @@ public final class SqlTransaction {
     }
 
     /// For a schema statement: locks what it has changed, and keeps out the writers where the rows
-    /// were used earlier. In a block that includes dropped and truncated tables, where a write
-    /// would vanish.
+    /// were used earlier. In a block that includes dropped, truncated and renamed tables, where a
+    /// write would vanish.
     public void lockChangedTables() {
         schema.lockChangedTables(inBlock);
     }

@@ -212,7 +212,7 @@ public final class TransactionCatalog {
         lockEdits();
         for (TableDefinition table :
                 committed.among(TableDefinition.class, statementChanges().withAffected().oids())) {
-            if (usedTableOids.contains(table.oid()) || (inBlock && discardsRowsOf(table)))
+            if (usedTableOids.contains(table.oid()) || (inBlock && takesRowsFromNameOf(table)))
                 change.excludeWritersIfChanged(table.oid(), catalog());
         }
     }
@@ -251,9 +251,11 @@ public final class TransactionCatalog {
                 : new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
     }
 
-    private boolean discardsRowsOf(TableDefinition table) {
+    private boolean takesRowsFromNameOf(TableDefinition table) {
         return !(catalog().entry(table.oid()).orElse(null) instanceof TableDefinition now
-                && now.storage().id() == table.storage().id());
+                && now.storage().id() == table.storage().id()
+                && now.name().equals(table.name())
+                && now.schemaOid() == table.schemaOid());
     }
 
     /// The commit will verify that there is no row at or just after this key, so a load must not
