@@ -28,36 +28,7 @@ public record ReplicaContext(
         HybridTime appliedStamp,
         Supplier<Localities> localities,
         Keyring keys,
-        ShardPrograms programs,
-        boolean hasSessionReads) {
-    /// For a table that may be read at any level. Only CQL has no session levels.
-    public ReplicaContext(
-            ShardDescriptor descriptor,
-            ReplicaId self,
-            NodeId node,
-            TablePolicy policy,
-            Randomness random,
-            ReplicationOptions options,
-            ClusterVersion version,
-            HybridTime appliedStamp,
-            Supplier<Localities> localities,
-            Keyring keys,
-            ShardPrograms programs) {
-        this(
-                descriptor,
-                self,
-                node,
-                policy,
-                random,
-                options,
-                version,
-                appliedStamp,
-                localities,
-                keys,
-                programs,
-                true);
-    }
-
+        ShardPrograms programs) {
     /// In a cluster that stays at version 1, and so has no localities.
     public ReplicaContext(
             ShardDescriptor descriptor,

@@ -111,7 +111,6 @@ final class StorageWiring {
                         store,
                         new ReplicaFactory(
                                 base.self,
-                                catalog,
                                 nodeLog,
                                 base.random.stream("replicas"),
                                 options.replication(),

@@ -1,6 +1,5 @@
 package io.capstan.node.replica;
 
-import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.ClusterVersion;
@@ -30,7 +29,6 @@ import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.RunQueue;
 import io.capstan.node.actor.Stripes;
 import io.capstan.node.actor.Timers;
-import io.capstan.node.catalog.Catalog;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.recovery.ReplicaRecovery;
 import io.capstan.storage.shard.HeapStore;
@@ -43,7 +41,6 @@ import java.util.function.Supplier;
 /// Creates a replica from its log and its stored state.
 public final class ReplicaFactory {
     private final NodeId self;
-    private final Catalog catalog;
     private final NodeLog log;
     private final Randomness random;
     private final ReplicationOptions options;
@@ -57,7 +54,6 @@ public final class ReplicaFactory {
 
     public ReplicaFactory(
             NodeId self,
-            Catalog catalog,
             NodeLog log,
             Randomness random,
             ReplicationOptions options,
@@ -71,7 +67,6 @@ public final class ReplicaFactory {
         this.programs = programs;
         this.keys = keys;
         this.self = self;
-        this.catalog = catalog;
         this.log = log;
         this.random = random;
         this.options = options;
@@ -155,11 +150,7 @@ public final class ReplicaFactory {
                         store.appliedStamp(),
                         localities.apply(shard),
                         keys.apply(shard),
-                        programs,
-                        catalog.table(store.descriptor().table())
-                                .flatMap(TableEntry::gateway)
-                                .filter("cql"::equals)
-                                .isEmpty());
+                        programs);
         Replica<M> actor = protocol.open(context, recovered);
         ActorSlot<M> slot =
                 new ActorSlot<>(

@@ -157,16 +157,7 @@ class LocalQuorumsTest {
                 .anyMatch(replica -> replica.needs().replicas() == 3);
     }
 
-    @Test
-    void nobodySeesAWriteThatItsCoordinatorCanStillLose() {
-        cluster.world.run(Duration.ofSeconds(1));
-        cluster.node("n1").stallSyncs(true);
-        cluster.client.send(cluster.node("n1"), cluster.client.putRequest(carts, "unsynced", "v"));
-        cluster.world.run(Duration.ofMillis(100));
-
-        assertThat(cluster.client.get(cluster.node("n2"), carts, "unsynced", Consistency.EVENTUAL))
-                .isEmpty();
-    }
+    
 
     @Test
     void aRefusalAdvisesNoLevelBelowTheFloor() {

@@ -1,5 +1,6 @@
 package io.capstan.replication.quorum;
 
+import io.capstan.replication.quorum.repair.LostWriteSearch;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -74,7 +75,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     private final RegisterCoordinator registers;
     private final LocalReader localReader;
     private final ReadCoordinator reads;
-    private final AntiEntropy antiEntropy;
+    private final AntiEntropy antiEntropy; private final LostWriteSearch lostWrites;
     private final StabilityTracker stabilityTracker;
     private final ScheduledComparison scheduledComparison;
     private final MerkleSync merkleSync;
@@ -98,7 +99,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
         scheduledComparison = new ScheduledComparison(state);
         merkleSync = new MerkleSync(state, log, stabilityTracker, scheduledComparison);
         merkleResponder = new MerkleResponder(state, log);
-        antiEntropy = new AntiEntropy(state, log, closedTimestamps, merkleSync);
+        antiEntropy = new AntiEntropy(state, log, closedTimestamps, merkleSync); lostWrites = new LostWriteSearch(state, log, closedTimestamps, antiEntropy);
         siblingWrites =
                 new SiblingWrites(
                         state,
@@ -141,7 +142,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
         timestampQuery.membersChanged();
         registers.membersChanged();
         writes.membersChanged();
-        reads.membersChanged();
+        reads.membersChanged(); lostWrites.advance();
     }
 
     @Override
@@ -188,7 +189,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
             promises.raiseFloor(state.now.hybrid());
             log.coverBallot(state.now.hybrid());
         }
-        antiEntropy.membersChanged();
+        antiEntropy.membersChanged(); lostWrites.open();
     }
 
     /// Ignores messages from replicas that are not members, and from members that still use an
@@ -213,6 +214,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
 
     private void receivedFromMember(ActorAddress from, QuorumMessage message) {
         switch (message) {
+// The question of a LostWriteSearch needs no room on the disk.
+case QuorumMessage.Write(long ask, Command.Merge merge, _) when merge.rows().isEmpty() && merge.mutations().isEmpty() -> log.sendWhenDurable(from, new QuorumMessage.WriteAck(ask));
             case QuorumMessage.Write(long ask, Command.Merge merge, Watermark mark) ->
                     write(from, merge, mark, new QuorumMessage.WriteAck(ask));
             case QuorumMessage.WriteAck(long ask) -> writeAcknowledged(from, ask);
@@ -234,7 +237,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                 closedTimestamps.watermarkReceived(from.replica(), summary.watermark());
                 stabilityTracker.summaryReceived(from.replica(), summary);
                 antiEntropy.summaryReceived(from, summary);
-                reads.summaryReceived();
+                reads.summaryReceived(); lostWrites.summaryReceived(from.replica(), summary);
             }
             case QuorumMessage.FetchMutations fetch -> antiEntropy.fetchReceived(from, fetch);
             case QuorumMessage.Mutations mutations -> {
@@ -303,7 +306,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
         for (Dot dot : hints.batchAcknowledged(from.replica(), ask))
             writes.memberHolds(from.replica(), dot);
         writes.writeAcknowledged(from.replica(), ask);
-        reads.repairAcknowledged(from.replica(), ask);
+        reads.repairAcknowledged(from.replica(), ask); lostWrites.writeAcknowledged(from, ask);
     }
 
     private void requested(Request received) {
@@ -381,7 +384,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                 writes.hintTimerFired();
             }
             case "summary" -> antiEntropy.timerFired();
-            case "compare" -> merkleSync.timerFired();
+            case "compare" -> merkleSync.timerFired(); case "lost-writes" -> lostWrites.advance();
             case "exchange" -> antiEntropy.requestSummaries();
             default -> {}
         }
@@ -412,7 +415,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
         for (Member member : state.otherMembers)
             if (member.node().equals(node)) antiEntropy.memberRecovered(member.replica());
         hints.memberRecovered();
-        merkleSync.memberRecovered();
+        merkleSync.memberRecovered(); lostWrites.advance();
     }
 
     // ---- status and invariants --------------------------------------------------------------

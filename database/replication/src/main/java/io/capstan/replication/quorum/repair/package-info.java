@@ -4,6 +4,7 @@
 /// | --- | --- | --- |
 /// | [AntiEntropy] | replicas exchange which mutations they hold, and fetch what is missing | Dynamo 4.7, CEP-45 |
 /// | [MerkleSync], [MerkleResponder] | row by row, where the mutations alone do not tell | Dynamo 4.7 |
+/// | [LostWriteSearch] | a restarted replica finds the writes that it had sent and not synced | |
 /// | [ScheduledComparison] | when rows are compared although all members agree | |
 @NullMarked
 package io.capstan.replication.quorum.repair;

@@ -52,7 +52,8 @@ public final class ClosedTimestamps {
         TreeMap<WriterIncarnation, Long> own =
                 new TreeMap<>(log.heldMutations().contiguous(state.self).counts());
         own.put(log.writer(), log.lastNumber());
-        return new Watermark(new VectorClock(own), now.previous(), now, state.epoch());
+        HybridTime closed = state.mayHaveLostWrites ? HybridTime.ZERO : now.previous();
+return new Watermark(new VectorClock(own), closed, now, state.epoch());
     }
 
     /// A member has sent its watermark. It is ignored if its epoch is newer than the one used here:
@@ -122,7 +123,7 @@ public final class ClosedTimestamps {
             updateClosedTime(of);
             closed.put(member, of.closedTime);
         });
-        if (log.isRecovered()) closed.put(state.self, log.durableTime());
+        if (log.isRecovered() && !state.mayHaveLostWrites) closed.put(state.self, log.durableTime());
         return new ReplicaFrontier(log.heldMutations().contiguous(), closed);
     }
 }

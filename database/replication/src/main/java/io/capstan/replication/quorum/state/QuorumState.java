@@ -31,9 +31,9 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
     public static final Timer HINTS = new Timer("hints");
     public static final Timer SUMMARY = new Timer("summary");
     public static final Timer COMPARE = new Timer("compare");
+public static final Timer LOST_WRITES = new Timer("lost-writes");
 
     public final QuorumSizes sizes;
-    public final boolean hasSessionReads;
     public final LocalQuorums localQuorums;
 
     /// The policy change that is altering the number of replicas, if any.
@@ -41,11 +41,13 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
 
     public boolean isChangingQuorums;
 
+/// Whether others may hold writes of this replica that it has lost in a crash. It then closes no time.
+public boolean mayHaveLostWrites;
+
     private Quorums quorums;
     private final EnumSet<QuorumMark> marked = EnumSet.noneOf(QuorumMark.class);
 
     public QuorumState(ReplicaContext replicaContext, RecoveredState recovered) {
-        hasSessionReads = replicaContext.hasSessionReads();
         super(replicaContext, recovered);
 
         sizes = new QuorumSizes(replicaContext.policy());

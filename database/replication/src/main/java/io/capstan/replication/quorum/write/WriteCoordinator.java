@@ -136,10 +136,9 @@ public final class WriteCoordinator {
             long ask = state.nextCorrelationId(log.writer().epoch());
             dotByCorrelationId.put(ask, writing.dot());
             var write = new QuorumMessage.Write(ask, writing.merge, mark);
-            // If this replica lost the write in a crash, its next watermark would leave out what
-            // others have already shown,
-            // and an update of a CRDT would count again.
-            if (state.hasSessionReads) log.sendWhenDurable(state.address(member), write);
+            // An update that this replica lost in a crash would count again after its restart.
+            // And after a restart only members are asked for such writes, not spares.
+if (state.policy.conflict() == ConflictRule.CRDT || state.isSpare(member.replica())) log.sendWhenDurable(state.address(member), write);
             else log.sendWhenEpochIsDurable(state.address(member), write);
         }
     }

@@ -114,8 +114,6 @@ final class SparesTest {
         ReplicaHarness coordinator = coordinator();
         coordinator.livenessChanged(3, Liveness.DEAD);
         coordinator.request(put(coordinator, ReplicaCount.AS_TABLE));
-        coordinator.sync();
-
         assertThat(coordinator.takeSent())
                 .extracting(ReplicaHarness.SentMessage::to)
                 .containsExactly(2L);
