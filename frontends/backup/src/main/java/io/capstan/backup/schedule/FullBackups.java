@@ -1,5 +1,6 @@
 package io.capstan.backup.schedule;
 
+import io.capstan.backup.format.DamageNote;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
@@ -38,7 +39,7 @@ final class FullBackups {
     private final LogSize logSize;
     private final TargetScrub scrub;
     private List<Manifest> kept = List.of();
-    private volatile Optional<TargetScrub.Damage> damage = Optional.empty();
+    private Optional<DamageNote> damage = Optional.empty(); private boolean hasRecalledDamage; private volatile HybridTime intactUntil;
     private final RetryDelay delay = new RetryDelay(Duration.ofMinutes(15));
     private final HybridTime started;
     private String failed = "";
@@ -54,7 +55,7 @@ final class FullBackups {
         this.writer = writer;
         schedule = BackupSchedule.of(job);
         state = BackupState.of(job).withRunning("");
-        started = now();
+        started = now(); intactUntil = job.checkpoint().reached();
         scrub = new TargetScrub(writer.target());
         retention = new Retention(writer.target(), scrub::isIntact);
         logSize = new LogSize(writer.target());
@@ -70,17 +71,16 @@ final class FullBackups {
     }
 
     /// No later moment can be restored, because a file since the last complete backup is lost or
-    /// damaged.
-    HybridTime intactUntil() {
-        return damage.map(TargetScrub.Damage::intactUntil).orElse(HybridTime.MAX);
-    }
+    /// damaged. A new runner shows no more than the former one until it has read the [DamageNote]s.
+HybridTime intactUntil() { return intactUntil; }
 
     /// `log` is the last segment of a continuous backup.
     void step(Optional<Segment> log, UnsavedTables unsaved) {
         HybridTime now = now();
         if (delay.lastsAt(now)) return;
         try {
-            if (now.isAfter(nextSurvey) || scrub.step(now, kept, log)) survey();
+            if (!hasRecalledDamage) recallDamage();
+if (now.isAfter(nextSurvey) || scrub.step(now, kept, log)) survey();
             if (isDue(now, log, unsaved)) backUp();
             if (schedule.isContinuous() && now.isAfter(nextMeasurement))
                 show(state.first(), state.last());
@@ -94,7 +94,13 @@ final class FullBackups {
         }
     }
 
-    private HybridTime now() {
+    private void recallDamage() {
+scrub.recall(retention.withAllFiles());
+hasRecalledDamage = true;
+if (scrub.damage().isEmpty()) intactUntil = HybridTime.MAX;
+}
+
+private HybridTime now() {
         return writer.now();
     }
 
@@ -141,8 +147,8 @@ final class FullBackups {
                 .filter(Gap::isLeftOut)
                 .forEach(gap -> problems.add("in the last backup, " + gap.text()));
         HybridTime last = times.isEmpty() ? HybridTime.ZERO : times.getLast();
-        NavigableMap<HybridTime, TargetScrub.Damage> found = scrub.damage();
-        damage = found.tailMap(last).values().stream().findFirst();
+        NavigableMap<HybridTime, DamageNote> found = scrub.damage();
+        damage = found.tailMap(last).values().stream().findFirst(); intactUntil = damage.map(DamageNote::intactUntil).orElse(HybridTime.MAX);
         found.forEach((backup, its) ->
                 problems.add(
                         "moments after "

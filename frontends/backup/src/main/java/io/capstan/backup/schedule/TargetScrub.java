@@ -1,5 +1,7 @@
 package io.capstan.backup.schedule;
 
+import io.capstan.backup.BackupException;
+import io.capstan.backup.format.DamageNote;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.ChangeLog;
 import io.capstan.backup.format.DamagedFileException;
@@ -31,16 +33,14 @@ final class TargetScrub {
     /// The pause after a pass is so many times as long as the pass.
     private static final int PAUSE_FACTOR = 4;
 
-    /// The moments of a period after `intactUntil` cannot be restored; none of them if that is
-    /// before its backup.
-    record Damage(HybridTime intactUntil, HybridTime foundAt, String text) {}
+    
 
     private final BackupLocation target;
     private final ChangeLog log;
     private final ArrayDeque<Period> pass = new ArrayDeque<>();
 
     /// By the time of the period's backup.
-    private final TreeMap<HybridTime, Damage> damage = new TreeMap<>();
+    private final TreeMap<HybridTime, DamageNote> damage = new TreeMap<>();
 
     private HybridTime passBegan = HybridTime.ZERO;
     private HybridTime nextPass = HybridTime.ZERO;
@@ -51,19 +51,24 @@ final class TargetScrub {
         log = new ChangeLog(target);
     }
 
-    NavigableMap<HybridTime, Damage> damage() {
+    /// Takes over what earlier runners have found.
+void recall(List<Manifest> backups) {
+for (Manifest backup : backups) DamageNote.read(target, backup.id()).ifPresent(note -> damage.put(backup.time(), note));
+}
+
+NavigableMap<HybridTime, DamageNote> damage() {
         return new TreeMap<>(damage);
     }
 
     boolean isIntact(Manifest backup) {
-        Damage found = damage.get(backup.time());
-        return found == null || !backup.time().isAfter(found.intactUntil);
+        DamageNote found = damage.get(backup.time());
+        return found == null || !backup.time().isAfter(found.intactUntil());
     }
 
     /// `backups` are oldest first, and `end` is the last segment that was written. Returns whether
     /// it knows of other damage than before.
     boolean step(HybridTime now, List<Manifest> backups, Optional<Segment> end) {
-        Set<HybridTime> before = damage().keySet();
+        NavigableMap<HybridTime, DamageNote> before = damage();
         List<HybridTime> kept = backups.stream().map(Manifest::time).toList();
         damage.keySet().retainAll(kept);
         pass.removeIf(period -> !kept.contains(period.backup.time()));
@@ -76,7 +81,7 @@ final class TargetScrub {
                                     MIN_PAUSE_MILLIS,
                                     PAUSE_FACTOR * (now.millis() - passBegan.millis())));
         }
-        return !before.equals(damage.keySet());
+        return !before.equals(damage);
     }
 
     private void begin(HybridTime now, List<Manifest> backups, Optional<Segment> end) {
@@ -98,19 +103,29 @@ final class TargetScrub {
                 if (files == FILES_PER_STEP || bytes >= BYTES_PER_STEP) return;
                 bytes += period.readNext();
             }
-            damage.remove(period.backup.time());
+            if (damage.remove(period.backup.time()) != null) updateNote(period.backup);
         } catch (DamagedFileException e) {
             damage.merge(
                     period.backup.time(),
-                    new Damage(period.intactUntil, now, String.valueOf(e.getMessage())),
-                    (known, found) -> known.intactUntil.equals(found.intactUntil) ? known : found);
+                    new DamageNote(period.intactUntil, now, String.valueOf(e.getMessage())),
+                    (known, found) -> known.intactUntil().equals(found.intactUntil()) ? known : found); updateNote(period.backup);
         } catch (MissingKeyException _) {
             // The operator may keep a former key elsewhere.
         }
         pass.remove();
     }
 
-    private final class Period {
+    private void updateNote(Manifest backup) {
+DamageNote found = damage.get(backup.time());
+try {
+if (found == null) DamageNote.deleteAll(target, backup.id());
+else found.writeUnlessPresent(target, backup.id());
+} catch (BackupException _) {
+// This runner must show its finding all the same, and the next one reads the files too.
+}
+}
+
+private final class Period {
         final Manifest backup;
         HybridTime intactUntil = HybridTime.ZERO;
         private final HybridTime end;
