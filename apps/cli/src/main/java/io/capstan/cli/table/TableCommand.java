@@ -228,7 +228,8 @@ public final class TableCommand implements Runnable {
                 server,
                 name,
                 client -> {
-                    BackupLogs.visibleTo(client)
+                    new DropRisk(client, name).warning().ifPresent(text -> terminal.err().println("warning: " + text));
+BackupLogs.visibleTo(client)
                             .awaitPresent()
                             .forEach(text -> terminal.err().println("warning: " + text));
                     client.dropTable(name);

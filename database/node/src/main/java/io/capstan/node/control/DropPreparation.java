@@ -196,6 +196,6 @@ final class DropPreparation {
                 ErrorCode.NO_QUORUM,
                 "table '"
                         + table.name()
-                        + "' may hold the decision of a commit that another table has not finished; see capstan txn list. Start the missing nodes, or give them up with capstan node remove or node replace");
+                        + "' may hold the decision of a commit that another table has not finished; see capstan txn list. Start the missing nodes, or give them up with capstan node remove or node replace and first drop the tables that have lost their quorum");
     }
 }
