@@ -224,7 +224,13 @@ public final class NodeRunner implements AutoCloseable {
                             ports,
                             observer,
                             program,
-                            new StartOptions(bootstrap.joinList(), folder.isCopy(), trustData));
+                            new StartOptions(
+                                    bootstrap.joinList(),
+                                    folder.isCopy(),
+                                    trustData,
+                                    trustData
+                                            || settings.bootstrapSource()
+                                                    instanceof BootstrapSource.KnownCluster));
 
             sockets.setIdentity(new NodeIdentity(host.cluster(), host.id()));
             resources.add(telemetry.keepLogIn(settings.data()));

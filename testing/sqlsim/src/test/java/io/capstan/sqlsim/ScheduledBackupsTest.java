@@ -551,9 +551,16 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
         HybridTime before = now();
         stored.delete(file);
         if (fault.startsWith("damaged")) stored.write(file, new byte[99]);
-        refused = name -> !name.startsWith("log-") && !name.contains("/damage-"); pass(35); assertThat(job().checkpoint().reached()).isLessThan(before);
-call(JobCall.Action.PAUSE); pass(2); call(JobCall.Action.RESUME);
-for (int second = 0; second < 8; second++) { pass(1); assertThat(job().checkpoint().reached()).isLessThan(before); }
+        refused = name -> !name.startsWith("log-") && !name.contains("/damage-");
+        pass(35);
+        assertThat(job().checkpoint().reached()).isLessThan(before);
+        call(JobCall.Action.PAUSE);
+        pass(2);
+        call(JobCall.Action.RESUME);
+        for (int second = 0; second < 8; second++) {
+            pass(1);
+            assertThat(job().checkpoint().reached()).isLessThan(before);
+        }
 
         refused = _ -> false;
         pass(40);

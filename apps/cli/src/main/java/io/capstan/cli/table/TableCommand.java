@@ -228,8 +228,10 @@ public final class TableCommand implements Runnable {
                 server,
                 name,
                 client -> {
-                    new DropRisk(client, name).warning().ifPresent(text -> terminal.err().println("warning: " + text));
-BackupLogs.visibleTo(client)
+                    new DropRisk(client, name)
+                            .warning()
+                            .ifPresent(text -> terminal.err().println("warning: " + text));
+                    BackupLogs.visibleTo(client)
                             .awaitPresent()
                             .forEach(text -> terminal.err().println("warning: " + text));
                     client.dropTable(name);

@@ -33,6 +33,7 @@ final class BaseWiring {
     final HostObserver observer;
     final ProgramVersions program;
     final boolean trustsData;
+    final boolean mayChangeRegion;
     final Catalog catalog = new Catalog();
     final TicketSequence tickets = new TicketSequence();
     final RunQueue runQueue = new RunQueue();
@@ -65,6 +66,7 @@ final class BaseWiring {
         this.observer = observer;
         this.program = program;
         trustsData = startOptions.trustData();
+        mayChangeRegion = startOptions.mayChangeRegion();
         stripes = new Stripes(ports.loops(), tickets);
         RequiredVersion.refusal(ports.disk(), program.supported())
                 .ifPresent(why -> {

@@ -85,7 +85,7 @@ final class StorageWiring {
         file = new CatalogFile(ports.disk(), this::activeVersion);
         catalog.replaceAll(BootstrapRows.of(base.identity.initialCluster()), 0);
         file.load(catalog);
-        if (!base.trustsData)
+        if (!base.mayChangeRegion)
             new RegionChange(catalog, base.self, base.options.locality())
                     .refusal()
                     .ifPresent(why -> {

@@ -157,8 +157,6 @@ class LocalQuorumsTest {
                 .anyMatch(replica -> replica.needs().replicas() == 3);
     }
 
-    
-
     @Test
     void aRefusalAdvisesNoLevelBelowTheFloor() {
         TableId strict = create("strict", "shards=1 consistency_floor=bounded(1s)");

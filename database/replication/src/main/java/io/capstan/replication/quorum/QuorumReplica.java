@@ -1,6 +1,5 @@
 package io.capstan.replication.quorum;
 
-import io.capstan.replication.quorum.repair.LostWriteSearch;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -48,6 +47,7 @@ import io.capstan.replication.quorum.register.Acceptor;
 import io.capstan.replication.quorum.register.PromisedBallots;
 import io.capstan.replication.quorum.register.RegisterCoordinator;
 import io.capstan.replication.quorum.repair.AntiEntropy;
+import io.capstan.replication.quorum.repair.LostWriteSearch;
 import io.capstan.replication.quorum.repair.MerkleResponder;
 import io.capstan.replication.quorum.repair.MerkleSync;
 import io.capstan.replication.quorum.repair.ScheduledComparison;
@@ -75,7 +75,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     private final RegisterCoordinator registers;
     private final LocalReader localReader;
     private final ReadCoordinator reads;
-    private final AntiEntropy antiEntropy; private final LostWriteSearch lostWrites;
+    private final AntiEntropy antiEntropy;
+    private final LostWriteSearch lostWrites;
     private final StabilityTracker stabilityTracker;
     private final ScheduledComparison scheduledComparison;
     private final MerkleSync merkleSync;
@@ -99,7 +100,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
         scheduledComparison = new ScheduledComparison(state);
         merkleSync = new MerkleSync(state, log, stabilityTracker, scheduledComparison);
         merkleResponder = new MerkleResponder(state, log);
-        antiEntropy = new AntiEntropy(state, log, closedTimestamps, merkleSync); lostWrites = new LostWriteSearch(state, log, closedTimestamps, antiEntropy);
+        antiEntropy = new AntiEntropy(state, log, closedTimestamps, merkleSync);
+        lostWrites = new LostWriteSearch(state, log, closedTimestamps, antiEntropy);
         siblingWrites =
                 new SiblingWrites(
                         state,
@@ -142,7 +144,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
         timestampQuery.membersChanged();
         registers.membersChanged();
         writes.membersChanged();
-        reads.membersChanged(); lostWrites.advance();
+        reads.membersChanged();
+        lostWrites.advance();
     }
 
     @Override
@@ -189,7 +192,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
             promises.raiseFloor(state.now.hybrid());
             log.coverBallot(state.now.hybrid());
         }
-        antiEntropy.membersChanged(); lostWrites.open();
+        antiEntropy.membersChanged();
+        lostWrites.open();
     }
 
     /// Ignores messages from replicas that are not members, and from members that still use an
@@ -214,8 +218,10 @@ final class QuorumReplica implements Replica<QuorumMessage> {
 
     private void receivedFromMember(ActorAddress from, QuorumMessage message) {
         switch (message) {
-// The question of a LostWriteSearch needs no room on the disk.
-case QuorumMessage.Write(long ask, Command.Merge merge, _) when merge.rows().isEmpty() && merge.mutations().isEmpty() -> log.sendWhenDurable(from, new QuorumMessage.WriteAck(ask));
+            // The question of a LostWriteSearch needs no room on the disk.
+            case QuorumMessage.Write(long ask, Command.Merge merge, _)
+                    when merge.rows().isEmpty() && merge.mutations().isEmpty() ->
+                    log.sendWhenDurable(from, new QuorumMessage.WriteAck(ask));
             case QuorumMessage.Write(long ask, Command.Merge merge, Watermark mark) ->
                     write(from, merge, mark, new QuorumMessage.WriteAck(ask));
             case QuorumMessage.WriteAck(long ask) -> writeAcknowledged(from, ask);
@@ -237,7 +243,8 @@ case QuorumMessage.Write(long ask, Command.Merge merge, _) when merge.rows().isE
                 closedTimestamps.watermarkReceived(from.replica(), summary.watermark());
                 stabilityTracker.summaryReceived(from.replica(), summary);
                 antiEntropy.summaryReceived(from, summary);
-                reads.summaryReceived(); lostWrites.summaryReceived(from.replica(), summary);
+                reads.summaryReceived();
+                lostWrites.summaryReceived(from.replica(), summary);
             }
             case QuorumMessage.FetchMutations fetch -> antiEntropy.fetchReceived(from, fetch);
             case QuorumMessage.Mutations mutations -> {
@@ -306,7 +313,8 @@ case QuorumMessage.Write(long ask, Command.Merge merge, _) when merge.rows().isE
         for (Dot dot : hints.batchAcknowledged(from.replica(), ask))
             writes.memberHolds(from.replica(), dot);
         writes.writeAcknowledged(from.replica(), ask);
-        reads.repairAcknowledged(from.replica(), ask); lostWrites.writeAcknowledged(from, ask);
+        reads.repairAcknowledged(from.replica(), ask);
+        lostWrites.writeAcknowledged(from, ask);
     }
 
     private void requested(Request received) {
@@ -384,7 +392,8 @@ case QuorumMessage.Write(long ask, Command.Merge merge, _) when merge.rows().isE
                 writes.hintTimerFired();
             }
             case "summary" -> antiEntropy.timerFired();
-            case "compare" -> merkleSync.timerFired(); case "lost-writes" -> lostWrites.advance();
+            case "compare" -> merkleSync.timerFired();
+            case "lost-writes" -> lostWrites.advance();
             case "exchange" -> antiEntropy.requestSummaries();
             default -> {}
         }
@@ -415,7 +424,8 @@ case QuorumMessage.Write(long ask, Command.Merge merge, _) when merge.rows().isE
         for (Member member : state.otherMembers)
             if (member.node().equals(node)) antiEntropy.memberRecovered(member.replica());
         hints.memberRecovered();
-        merkleSync.memberRecovered(); lostWrites.advance();
+        merkleSync.memberRecovered();
+        lostWrites.advance();
     }
 
     // ---- status and invariants --------------------------------------------------------------

@@ -1,7 +1,7 @@
 package io.capstan.backup.schedule;
 
-import io.capstan.backup.format.DamageNote;
 import io.capstan.backup.BackupException;
+import io.capstan.backup.format.DamageNote;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.Segment;
@@ -39,7 +39,9 @@ final class FullBackups {
     private final LogSize logSize;
     private final TargetScrub scrub;
     private List<Manifest> kept = List.of();
-    private Optional<DamageNote> damage = Optional.empty(); private boolean hasRecalledDamage; private volatile HybridTime intactUntil;
+    private Optional<DamageNote> damage = Optional.empty();
+    private boolean hasRecalledDamage;
+    private volatile HybridTime intactUntil;
     private final RetryDelay delay = new RetryDelay(Duration.ofMinutes(15));
     private final HybridTime started;
     private String failed = "";
@@ -55,7 +57,8 @@ final class FullBackups {
         this.writer = writer;
         schedule = BackupSchedule.of(job);
         state = BackupState.of(job).withRunning("");
-        started = now(); intactUntil = job.checkpoint().reached();
+        started = now();
+        intactUntil = job.checkpoint().reached();
         scrub = new TargetScrub(writer.target());
         retention = new Retention(writer.target(), scrub::isIntact);
         logSize = new LogSize(writer.target());
@@ -72,7 +75,9 @@ final class FullBackups {
 
     /// No later moment can be restored, because a file since the last complete backup is lost or
     /// damaged. A new runner shows no more than the former one until it has read the [DamageNote]s.
-HybridTime intactUntil() { return intactUntil; }
+    HybridTime intactUntil() {
+        return intactUntil;
+    }
 
     /// `log` is the last segment of a continuous backup.
     void step(Optional<Segment> log, UnsavedTables unsaved) {
@@ -80,7 +85,7 @@ HybridTime intactUntil() { return intactUntil; }
         if (delay.lastsAt(now)) return;
         try {
             if (!hasRecalledDamage) recallDamage();
-if (now.isAfter(nextSurvey) || scrub.step(now, kept, log)) survey();
+            if (now.isAfter(nextSurvey) || scrub.step(now, kept, log)) survey();
             if (isDue(now, log, unsaved)) backUp();
             if (schedule.isContinuous() && now.isAfter(nextMeasurement))
                 show(state.first(), state.last());
@@ -95,12 +100,12 @@ if (now.isAfter(nextSurvey) || scrub.step(now, kept, log)) survey();
     }
 
     private void recallDamage() {
-scrub.recall(retention.withAllFiles());
-hasRecalledDamage = true;
-if (scrub.damage().isEmpty()) intactUntil = HybridTime.MAX;
-}
+        scrub.recall(retention.withAllFiles());
+        hasRecalledDamage = true;
+        if (scrub.damage().isEmpty()) intactUntil = HybridTime.MAX;
+    }
 
-private HybridTime now() {
+    private HybridTime now() {
         return writer.now();
     }
 
@@ -148,7 +153,8 @@ private HybridTime now() {
                 .forEach(gap -> problems.add("in the last backup, " + gap.text()));
         HybridTime last = times.isEmpty() ? HybridTime.ZERO : times.getLast();
         NavigableMap<HybridTime, DamageNote> found = scrub.damage();
-        damage = found.tailMap(last).values().stream().findFirst(); intactUntil = damage.map(DamageNote::intactUntil).orElse(HybridTime.MAX);
+        damage = found.tailMap(last).values().stream().findFirst();
+        intactUntil = damage.map(DamageNote::intactUntil).orElse(HybridTime.MAX);
         found.forEach((backup, its) ->
                 problems.add(
                         "moments after "

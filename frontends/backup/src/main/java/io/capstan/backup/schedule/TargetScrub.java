@@ -1,9 +1,9 @@
 package io.capstan.backup.schedule;
 
 import io.capstan.backup.BackupException;
-import io.capstan.backup.format.DamageNote;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.ChangeLog;
+import io.capstan.backup.format.DamageNote;
 import io.capstan.backup.format.DamagedFileException;
 import io.capstan.backup.format.DataFile;
 import io.capstan.backup.format.Manifest;
@@ -33,8 +33,6 @@ final class TargetScrub {
     /// The pause after a pass is so many times as long as the pass.
     private static final int PAUSE_FACTOR = 4;
 
-    
-
     private final BackupLocation target;
     private final ChangeLog log;
     private final ArrayDeque<Period> pass = new ArrayDeque<>();
@@ -52,11 +50,12 @@ final class TargetScrub {
     }
 
     /// Takes over what earlier runners have found.
-void recall(List<Manifest> backups) {
-for (Manifest backup : backups) DamageNote.read(target, backup.id()).ifPresent(note -> damage.put(backup.time(), note));
-}
+    void recall(List<Manifest> backups) {
+        for (Manifest backup : backups)
+            DamageNote.read(target, backup.id()).ifPresent(note -> damage.put(backup.time(), note));
+    }
 
-NavigableMap<HybridTime, DamageNote> damage() {
+    NavigableMap<HybridTime, DamageNote> damage() {
         return new TreeMap<>(damage);
     }
 
@@ -108,7 +107,9 @@ NavigableMap<HybridTime, DamageNote> damage() {
             damage.merge(
                     period.backup.time(),
                     new DamageNote(period.intactUntil, now, String.valueOf(e.getMessage())),
-                    (known, found) -> known.intactUntil().equals(found.intactUntil()) ? known : found); updateNote(period.backup);
+                    (known, found) ->
+                            known.intactUntil().equals(found.intactUntil()) ? known : found);
+            updateNote(period.backup);
         } catch (MissingKeyException _) {
             // The operator may keep a former key elsewhere.
         }
@@ -116,16 +117,16 @@ NavigableMap<HybridTime, DamageNote> damage() {
     }
 
     private void updateNote(Manifest backup) {
-DamageNote found = damage.get(backup.time());
-try {
-if (found == null) DamageNote.deleteAll(target, backup.id());
-else found.writeUnlessPresent(target, backup.id());
-} catch (BackupException _) {
-// This runner must show its finding all the same, and the next one reads the files too.
-}
-}
+        DamageNote found = damage.get(backup.time());
+        try {
+            if (found == null) DamageNote.deleteAll(target, backup.id());
+            else found.writeUnlessPresent(target, backup.id());
+        } catch (BackupException _) {
+            // This runner must show its finding all the same, and the next one reads the files too.
+        }
+    }
 
-private final class Period {
+    private final class Period {
         final Manifest backup;
         HybridTime intactUntil = HybridTime.ZERO;
         private final HybridTime end;

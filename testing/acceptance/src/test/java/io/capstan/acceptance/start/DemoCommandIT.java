@@ -26,7 +26,15 @@ class DemoCommandIT {
         Path data = cluster.folder().resolve("data");
         for (int start = 1; start <= 2; start++) {
             try (NodeProcess demo =
-                    cluster.spawn("demo", "--port", "0", "--sample", "--keep", data.toString())) {
+                    cluster.spawn(
+                            "demo",
+                            "--port",
+                            "0",
+                            "--regions",
+                            start == 1 ? "1" : "0",
+                            "--sample",
+                            "--keep",
+                            data.toString())) {
                 assertThat(demo.readyLine()).as(demo.log()).startsWith("ready: 127.0.0.1:");
                 // The second start neither fills the sample again, nor brings back what was
                 // deleted.

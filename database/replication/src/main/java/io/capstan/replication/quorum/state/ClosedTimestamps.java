@@ -53,7 +53,7 @@ public final class ClosedTimestamps {
                 new TreeMap<>(log.heldMutations().contiguous(state.self).counts());
         own.put(log.writer(), log.lastNumber());
         HybridTime closed = state.mayHaveLostWrites ? HybridTime.ZERO : now.previous();
-return new Watermark(new VectorClock(own), closed, now, state.epoch());
+        return new Watermark(new VectorClock(own), closed, now, state.epoch());
     }
 
     /// A member has sent its watermark. It is ignored if its epoch is newer than the one used here:
@@ -123,7 +123,8 @@ return new Watermark(new VectorClock(own), closed, now, state.epoch());
             updateClosedTime(of);
             closed.put(member, of.closedTime);
         });
-        if (log.isRecovered() && !state.mayHaveLostWrites) closed.put(state.self, log.durableTime());
+        if (log.isRecovered() && !state.mayHaveLostWrites)
+            closed.put(state.self, log.durableTime());
         return new ReplicaFrontier(log.heldMutations().contiguous(), closed);
     }
 }

@@ -31,7 +31,7 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
     public static final Timer HINTS = new Timer("hints");
     public static final Timer SUMMARY = new Timer("summary");
     public static final Timer COMPARE = new Timer("compare");
-public static final Timer LOST_WRITES = new Timer("lost-writes");
+    public static final Timer LOST_WRITES = new Timer("lost-writes");
 
     public final QuorumSizes sizes;
     public final LocalQuorums localQuorums;
@@ -41,8 +41,9 @@ public static final Timer LOST_WRITES = new Timer("lost-writes");
 
     public boolean isChangingQuorums;
 
-/// Whether others may hold writes of this replica that it has lost in a crash. It then closes no time.
-public boolean mayHaveLostWrites;
+    /// Whether others may hold writes of this replica that it has lost in a crash. It then closes
+    /// no time.
+    public boolean mayHaveLostWrites;
 
     private Quorums quorums;
     private final EnumSet<QuorumMark> marked = EnumSet.noneOf(QuorumMark.class);

@@ -138,7 +138,8 @@ public final class WriteCoordinator {
             var write = new QuorumMessage.Write(ask, writing.merge, mark);
             // An update that this replica lost in a crash would count again after its restart.
             // And after a restart only members are asked for such writes, not spares.
-if (state.policy.conflict() == ConflictRule.CRDT || state.isSpare(member.replica())) log.sendWhenDurable(state.address(member), write);
+            if (state.policy.conflict() == ConflictRule.CRDT || state.isSpare(member.replica()))
+                log.sendWhenDurable(state.address(member), write);
             else log.sendWhenEpochIsDurable(state.address(member), write);
         }
     }
