@@ -24,4 +24,6 @@ public record RowWeight(long allBytes, long valueBytes) {
     public RowWeight plus(RowWeight other) {
         return new RowWeight(allBytes + other.allBytes, valueBytes + other.valueBytes);
     }
+
+public boolean hasDeletions() { return allBytes > valueBytes; }
 }

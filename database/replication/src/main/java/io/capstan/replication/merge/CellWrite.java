@@ -1,5 +1,6 @@
 package io.capstan.replication.merge;
 
+import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
@@ -50,7 +51,12 @@ public record CellWrite(Map<Bytes, Cells> rows, Bytes room) {
         return room.equals(RowRoom.PROMISED);
     }
 
-    private static Cells cellsOf(Mutation write) {
+    /// Whether it must be checked against [ForgottenDeletions]. A promised write was, when it asked.
+boolean isLate(long nowMillis) {
+for (Cells cells : rows.values()) if (ForgottenDeletions.isLate(cells, nowMillis)) return !isPromised();
+return false; }
+
+private static Cells cellsOf(Mutation write) {
         if (!(write instanceof Mutation.Put put) || put.expires())
             throw new MalformedDataException("deletions and lifetimes are cells too");
         if (!CellKeys.isKey(put.key()))

@@ -1,5 +1,7 @@
 package io.capstan.replication.merge;
 
+import java.util.stream.Stream;
+import io.capstan.kernel.cell.CellKeys;
 import io.capstan.core.Bytes;
 import io.capstan.core.crdt.Horizon;
 import io.capstan.core.request.Command;
@@ -58,6 +60,10 @@ public final class SiblingWrites {
 
         final Map<Bytes, VersionedRow> found = new TreeMap<>();
 
+/// For a [late][CellWrite#isLate] write, the heads of its partitions.
+List<Bytes> heads = List.of();
+
+
         /// The size of what it writes and of the rows that were read.
         long bytes;
 
@@ -80,7 +86,9 @@ public final class SiblingWrites {
                 if (each instanceof Mutation.Put put) bytes += put.value().length();
         }
 
-        void found(VersionedRow row) {
+        List<Bytes> keys() { return heads.isEmpty() ? List.copyOf(changes.keySet()) : Stream.concat(changes.keySet().stream(), heads.stream()).distinct().toList(); }
+
+void found(VersionedRow row) {
             found.put(row.key(), row);
             bytes += row.weight();
         }
@@ -137,33 +145,33 @@ public final class SiblingWrites {
                             + "); write it with CQL or SQL");
             return;
         }
-        if (!write.needsRows()) ready.write(request, operation, write::toRows);
-        else if (write.hasIncrements()) readRows(request, operation);
-        else readWeights(new RowLookup(request, operation, crdts.horizon(), log.applied()));
-    }
+        boolean isLate = write.isLate(state.now.hybrid().millis());
+if (!isLate && !write.needsRows()) { ready.write(request, operation, write::toRows); return; }
+RowLookup each = new RowLookup(request, operation, crdts.horizon(), log.applied());
+if (isLate) each.heads = write.rows().keySet().stream().map(CellKeys::headOf).toList();
+if (write.hasIncrements()) fetch(each, each.keys()); else readWeights(each); }
 
     private void readWeights(RowLookup each) {
         lookups.put(
                 state.out.fetch(
-                        new FetchRequest.RowWeights(
-                                List.copyOf(each.changes.keySet()), log.durable())),
+                        new FetchRequest.RowWeights(each.keys(), log.durable())),
                 each);
     }
 
-    /// Only a row near its limit has to be read.
+    /// Only a row near its limit has to be read, and for a late write one with deletions.
     private void weighed(RowLookup each, List<RowWeight> stored, PreparedWriteHandler ready) {
         Map<Bytes, RowWeight> weights = new LinkedHashMap<>();
         for (Bytes key : each.changes.keySet())
             weights.put(key, stored.get(weights.size()).plus(unappliedCells.weightOf(key)));
         if (each.isTooLarge()) refuse(each);
-        else if (cells.surelyFits(each.operation, key -> Objects.requireNonNull(weights.get(key))))
+        else if ((each.heads.isEmpty() || stored.stream().noneMatch(RowWeight::hasDeletions)) && cells.surelyFits(each.operation, key -> Objects.requireNonNull(weights.get(key))))
             decideCells(each, _ -> null, ready);
-        else readRows(each.request, each.operation);
+        else fetch(each, each.keys());
     }
 
     public void readRows(Request request, Command.ConditionalWrite operation) {
         RowLookup each = new RowLookup(request, operation, crdts.horizon(), log.applied());
-        fetch(each, List.copyOf(each.changes.keySet()));
+        fetch(each, each.keys());
     }
 
     private void fetch(RowLookup each, List<Bytes> keys) {
@@ -179,7 +187,7 @@ public final class SiblingWrites {
             weighed(each, stored, ready);
         if (!(answer instanceof FetchResult.Rows found)) return true;
         found.rows().forEach(each::found);
-        List<Bytes> keys = List.copyOf(each.changes.keySet());
+        List<Bytes> keys = each.keys();
         if (each.isTooLarge()) refuse(each);
         else if (!found.continuation().isEmpty())
             fetch(each, keys.subList(keys.indexOf(found.continuation()), keys.size()));

@@ -1,5 +1,8 @@
 package io.capstan.storage.shard;
 
+import java.util.Comparator;
+import java.util.function.Predicate;
+import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
@@ -25,12 +28,15 @@ import org.jspecify.annotations.Nullable;
 /// deletion goes only after that, so the head is done last. Other replicas cannot bring the rows
 /// back: they hold the deletion, and send no row without applying it.
 final class CellGc implements ShardGc {
-    private final MergedRowWalk walk;
+    /// Deletions that only wait for their grace may take this part of a row's limit.
+private static final int GRACE_SHARE = 32;
+
+private final MergedRowWalk walk;
     private final MergedRows rows;
     private final VectorClock heldByAll;
     private final EmptiedRanges emptied = new EmptiedRanges();
     private HybridTime nextExpiry = HybridTime.MAX;
-    private HybridTime stepHorizon = HybridTime.ZERO;
+    private HybridTime stepHorizon = HybridTime.ZERO; private HybridTime graceHorizon = HybridTime.MAX;
 
     /// The head whose deletions are being applied; null if the partition has none.
     private @Nullable VersionedRow head;
@@ -47,7 +53,9 @@ final class CellGc implements ShardGc {
         walk = new MergedRowWalk(store, rows);
     }
 
-    @Override
+    @Override public void keepDeletionsAfter(HybridTime time) { graceHorizon = time; }
+
+@Override
     public HybridTime nextExpiry() {
         return nextExpiry;
     }
@@ -107,10 +115,9 @@ final class CellGc implements ShardGc {
     private void purgeHead(VersionedRow now, HybridTime horizon, KvBatch batch) {
         VersionedRow applied = appliedHeads.get(now.key());
         if (applied == null || rows.hasChanged(now.key())) return;
-        List<RowVersion> kept = new ArrayList<>(now.versions());
+        
         Set<RowVersion> swept = new LinkedHashSet<>(applied.versions());
-        kept.removeIf(version -> isRemovable(version, horizon) && swept.contains(version));
-        store(now, kept, batch);
+        store(now, remaining(now, horizon, swept::contains), batch);
     }
 
     private void endPartition() {
@@ -124,13 +131,26 @@ final class CellGc implements ShardGc {
     /// Returns whether something remains of the row.
     private boolean purge(
             VersionedRow stored, VersionedRow shown, HybridTime horizon, KvBatch batch) {
-        List<RowVersion> kept = new ArrayList<>(shown.versions());
-        kept.removeIf(version -> isRemovable(version, horizon));
+        List<RowVersion> kept = remaining(shown, horizon, _ -> true);
         store(stored, kept, batch);
         return !kept.isEmpty();
     }
 
-    private void store(VersionedRow stored, List<RowVersion> kept, KvBatch batch) {
+    private List<RowVersion> remaining(VersionedRow row, HybridTime horizon, Predicate<RowVersion> mayGo) {
+List<RowVersion> kept = new ArrayList<>();
+List<RowVersion> inGrace = new ArrayList<>();
+for (RowVersion version : row.versions()) {
+if (!isRemovable(version, horizon) || !mayGo.test(version)) kept.add(version);
+else if (!isRemovable(version, graceHorizon)) inGrace.add(version);
+}
+if (inGrace.isEmpty()) return kept;
+boolean areTooMany = new VersionedRow(row.key(), inGrace).weight() > rows.pieces.rowLimitBytes() / GRACE_SHARE;
+kept.addAll(areTooMany ? ForgottenDeletions.forget(inGrace, horizon) : inGrace);
+kept.sort(Comparator.comparing(RowVersion::dot));
+return kept;
+}
+
+private void store(VersionedRow stored, List<RowVersion> kept, KvBatch batch) {
         for (RowVersion version : kept)
             if (version.expiry().isAfter(version.coordinatorTime()))
                 nextExpiry = HybridTime.min(nextExpiry, version.expiry());

@@ -1,5 +1,6 @@
 package io.capstan.cql.store;
 
+import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
@@ -139,4 +140,6 @@ record RowWrite(String table, Role role, List<Mutation.Put> rows) {
             return new RowWrite(part.table(), Role.values()[part.role()], part.rows());
         }
     }
+
+boolean isLate(long nowMillis) { return rows.stream().anyMatch(row -> ForgottenDeletions.isLate(Cells.decode(row.value()), nowMillis)); }
 }

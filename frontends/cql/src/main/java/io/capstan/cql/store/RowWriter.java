@@ -49,7 +49,7 @@ record RowWriter(TableRequests requests) {
         List<RowWrite> asking =
                 hasPromises()
                         ? writes.stream()
-                                .filter(RowWrite::mayFillARow)
+                                .filter(write -> write.mayFillARow() || write.isLate(requests.node().loop().wallMillis()))
                                 .map(write -> write.withContext(RowRoom.ASKING))
                                 .toList()
                         : List.of();
