@@ -4,13 +4,14 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.request.Result;
 import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.port.RowProgramRunner;
+import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /// The port [Readers] on a pool of threads, one for each core, and another pool for jobs that wait
-/// for the disk.
+/// for the disk. Large jobs share one further thread.
 ///
 /// Jobs start in the order in which they would end if each had a thread at once. So the first part
 /// of a scan overtakes the long parts of others, but none waits for ever. The node limits their
@@ -45,6 +46,7 @@ public final class ReaderThreads implements Readers, AutoCloseable {
     private final RowProgramRunner programs;
     private final Listener listener;
     private final ThreadPoolExecutor pool;
+    private final ThreadPoolExecutor largePool;
     private final ThreadPoolExecutor diskPool =
             new ThreadPoolExecutor(
                     DISK_THREADS,
@@ -59,29 +61,33 @@ public final class ReaderThreads implements Readers, AutoCloseable {
         this.programs = programs;
         this.listener = listener;
         diskPool.allowCoreThreadTimeOut(true);
-        int threads = Runtime.getRuntime().availableProcessors();
-        pool =
-                new ThreadPoolExecutor(
-                        threads,
-                        threads,
-                        0,
-                        TimeUnit.SECONDS,
-                        new PriorityBlockingQueue<>(),
-                        work ->
-                                Thread.ofPlatform()
-                                        .name("capstan-reader")
-                                        .daemon()
-                                        .unstarted(() -> {
-                                            onStart.run();
-                                            work.run();
-                                        }));
+        pool = poolOf(Runtime.getRuntime().availableProcessors(), onStart);
+        largePool = poolOf(1, onStart);
+    }
+
+    private static ThreadPoolExecutor poolOf(int threads, Runnable onStart) {
+        return new ThreadPoolExecutor(
+                threads,
+                threads,
+                0,
+                TimeUnit.SECONDS,
+                new PriorityBlockingQueue<>(),
+                work ->
+                        Thread.ofPlatform()
+                                .name("capstan-reader")
+                                .daemon()
+                                .unstarted(() -> {
+                                    onStart.run();
+                                    work.run();
+                                }));
     }
 
     @Override
     public void start(long ticket, Job job) {
         long dueNanos =
                 System.nanoTime() + Math.min(job.maxExamined(), MAX_PART_ROWS) * NANOS_PER_ROW;
-        (job.waitsForDisk() ? diskPool : pool)
+        ThreadPoolExecutor usual = job.waitsForDisk() ? diskPool : pool;
+        (job.isLarge() ? largePool : usual)
                 .execute(
                         new Task(
                                 dueNanos,
@@ -97,9 +103,8 @@ public final class ReaderThreads implements Readers, AutoCloseable {
     /// Waits for the running jobs. The store closes the snapshots of the others.
     @Override
     public void close() {
-        pool.getQueue().clear();
-        diskPool.getQueue().clear();
-        pool.close();
-        diskPool.close();
+        List<ThreadPoolExecutor> all = List.of(pool, diskPool, largePool);
+        all.forEach(each -> each.getQueue().clear());
+        all.forEach(ThreadPoolExecutor::close);
     }
 }

@@ -91,7 +91,7 @@ public enum ClusterSetting {
             Type.SIZE,
             "0B",
             "0B",
-            "the most memory for one of them; 0B: the node's memory_budget, up to 1GiB");
+            "the most memory for one of them, within the node's memory_budget; 0B: 1GiB");
 
     /// Each type is read as a number: 0 or 1, milliseconds, bytes, or the count itself.
     private enum Type {

@@ -25,5 +25,7 @@ public record RowWeight(long allBytes, long valueBytes) {
         return new RowWeight(allBytes + other.allBytes, valueBytes + other.valueBytes);
     }
 
-public boolean hasDeletions() { return allBytes > valueBytes; }
+    public boolean hasDeletions() {
+        return allBytes > valueBytes;
+    }
 }

@@ -16,6 +16,11 @@ public interface Readers {
             return false;
         }
 
+        /// Such a job may take the node's whole memory budget, so only one must run at a time.
+        default boolean isLarge() {
+            return false;
+        }
+
         /// Call it once. It examines at most `maxRows`, and limits its time by the clock `nanos`.
         Result run(RowProgramRunner programs, int maxRows, LongSupplier nanos);
     }

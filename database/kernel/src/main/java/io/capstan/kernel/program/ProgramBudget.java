@@ -28,4 +28,8 @@ public record ProgramBudget(
         return new ProgramBudget(
                 Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, mayWrite, limits);
     }
+
+    public boolean isLifted() {
+        return bytes == Long.MAX_VALUE;
+    }
 }

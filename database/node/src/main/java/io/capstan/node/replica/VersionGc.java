@@ -222,7 +222,9 @@ public final class VersionGc implements HostPart {
             nextRunNanos = Math.min(nextRunNanos, nowNanos + pause);
             return;
         }
-        ShardGc collector = collectorOf(slot, run); if (slot.store.mergesConcurrentWrites()) collector.keepDeletionsAfter(graceHorizon(slot, run, now));
+        ShardGc collector = collectorOf(slot, run);
+        if (slot.store.mergesConcurrentWrites())
+            collector.keepDeletionsAfter(graceHorizon(slot, run, now));
         open = new OpenStep(slot, run, collector, nowNanos + pause);
         isReading = true;
         nextRunNanos = nowNanos;
@@ -275,9 +277,13 @@ public final class VersionGc implements HostPart {
             run.wasHeldBack |= horizon.isAfter(held);
             horizon = HybridTime.min(horizon, held);
             slot.versionsRemovedUntil(horizon);
-            recordHorizon(slot); } return horizon; }
+            recordHorizon(slot);
+        }
+        return horizon;
+    }
 
-private HybridTime graceHorizon(ReplicaSlot<?> slot, ShardRun run, HybridTime now) { Duration grace =
+    private HybridTime graceHorizon(ReplicaSlot<?> slot, ShardRun run, HybridTime now) {
+        Duration grace =
                 catalog.table(slot.store.descriptor().table())
                         .map(table -> DeletionGrace.of(table.name(), catalog.rows()))
                         .orElse(Duration.ZERO);

@@ -1,7 +1,5 @@
 package io.capstan.replication.merge;
 
-import io.capstan.kernel.cell.CellKeys;
-import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ClientId;
@@ -15,8 +13,10 @@ import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.kernel.cell.Increments;
 import io.capstan.kernel.cell.RowWeight;
 import java.util.LinkedHashMap;
@@ -86,22 +86,32 @@ final class CellDecisions {
                         && operation.mutations().stream()
                                 .anyMatch(each -> !each.context().isEmpty());
         Outcome.Refused refused = counts ? refusalOfIncrements(operation) : null;
-        if (refused == null && write.isLate(state.now.hybrid().millis())) refused = refusalOfLate(write, rowOf); if (refused == null) refused = sizes.admit(write, rowOf);
+        if (refused == null && write.isLate(state.now.hybrid().millis()))
+            refused = refusalOfLate(write, rowOf);
+        if (refused == null) refused = sizes.admit(write, rowOf);
         if (refused == null && !write.onlyAsks())
             return Optional.of(counts ? withTotals(write, operation.tag(), rowOf) : write);
         state.out.reply(request.id(), refused == null ? hasRoom() : refused);
         return Optional.empty();
     }
 
-    private static Outcome.@Nullable Refused refusalOfLate(CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
-Function<Bytes, Cells> cellsOf = rowOf.andThen(held -> held == null ? Cells.NONE : CellRows.cellsOf(held));
-Map<Bytes, Cells> heads = new LinkedHashMap<>();
-for (Map.Entry<Bytes, Cells> row : write.rows().entrySet())
-if (ForgottenDeletions.mayHide(row.getValue(), cellsOf.apply(row.getKey()), heads.computeIfAbsent(CellKeys.headOf(row.getKey()), cellsOf)))
-return new Outcome.Refused(ErrorCode.VALUE_FULL, "the write is older than deletions in its collection or partition that were too many to keep; use a later timestamp, or lower the table's gc_grace_seconds");
-return null; }
+    private static Outcome.@Nullable Refused refusalOfLate(
+            CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
+        Function<Bytes, Cells> cellsOf =
+                rowOf.andThen(held -> held == null ? Cells.NONE : CellRows.cellsOf(held));
+        Map<Bytes, Cells> heads = new LinkedHashMap<>();
+        for (Map.Entry<Bytes, Cells> row : write.rows().entrySet())
+            if (ForgottenDeletions.mayHide(
+                    row.getValue(),
+                    cellsOf.apply(row.getKey()),
+                    heads.computeIfAbsent(CellKeys.headOf(row.getKey()), cellsOf)))
+                return new Outcome.Refused(
+                        ErrorCode.VALUE_FULL,
+                        "the write is older than deletions in its collection or partition that were too many to keep; use a later timestamp, or lower the table's gc_grace_seconds");
+        return null;
+    }
 
-private Outcome.Done hasRoom() {
+    private Outcome.Done hasRoom() {
         var nothing = new ReadPosition(new Position.SeenEvents(VectorClock.EMPTY), HybridTime.ZERO);
         return new Outcome.Done(Result.WRITTEN, state.shard(), nothing, state.now.hybrid());
     }

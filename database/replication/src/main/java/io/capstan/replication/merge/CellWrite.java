@@ -1,6 +1,5 @@
 package io.capstan.replication.merge;
 
-import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
@@ -10,6 +9,7 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.kernel.cell.Increments;
 import io.capstan.kernel.cell.RowRoom;
 import java.util.ArrayList;
@@ -51,12 +51,15 @@ public record CellWrite(Map<Bytes, Cells> rows, Bytes room) {
         return room.equals(RowRoom.PROMISED);
     }
 
-    /// Whether it must be checked against [ForgottenDeletions]. A promised write was, when it asked.
-boolean isLate(long nowMillis) {
-for (Cells cells : rows.values()) if (ForgottenDeletions.isLate(cells, nowMillis)) return !isPromised();
-return false; }
+    /// Whether it must be checked against [ForgottenDeletions]. A promised write was, when it
+    /// asked.
+    boolean isLate(long nowMillis) {
+        for (Cells cells : rows.values())
+            if (ForgottenDeletions.isLate(cells, nowMillis)) return !isPromised();
+        return false;
+    }
 
-private static Cells cellsOf(Mutation write) {
+    private static Cells cellsOf(Mutation write) {
         if (!(write instanceof Mutation.Put put) || put.expires())
             throw new MalformedDataException("deletions and lifetimes are cells too");
         if (!CellKeys.isKey(put.key()))

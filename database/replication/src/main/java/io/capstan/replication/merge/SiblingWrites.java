@@ -1,7 +1,5 @@
 package io.capstan.replication.merge;
 
-import java.util.stream.Stream;
-import io.capstan.kernel.cell.CellKeys;
 import io.capstan.core.Bytes;
 import io.capstan.core.crdt.Horizon;
 import io.capstan.core.request.Command;
@@ -13,6 +11,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.cell.RowWeight;
 import io.capstan.kernel.log.FetchRequest;
@@ -26,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes to rows that keep concurrent values, or merge them ([CrdtWrites]). The coordinator first
@@ -60,9 +60,8 @@ public final class SiblingWrites {
 
         final Map<Bytes, VersionedRow> found = new TreeMap<>();
 
-/// For a [late][CellWrite#isLate] write, the heads of its partitions.
-List<Bytes> heads = List.of();
-
+        /// For a [late][CellWrite#isLate] write, the heads of its partitions.
+        List<Bytes> heads = List.of();
 
         /// The size of what it writes and of the rows that were read.
         long bytes;
@@ -86,9 +85,13 @@ List<Bytes> heads = List.of();
                 if (each instanceof Mutation.Put put) bytes += put.value().length();
         }
 
-        List<Bytes> keys() { return heads.isEmpty() ? List.copyOf(changes.keySet()) : Stream.concat(changes.keySet().stream(), heads.stream()).distinct().toList(); }
+        List<Bytes> keys() {
+            return heads.isEmpty()
+                    ? List.copyOf(changes.keySet())
+                    : Stream.concat(changes.keySet().stream(), heads.stream()).distinct().toList();
+        }
 
-void found(VersionedRow row) {
+        void found(VersionedRow row) {
             found.put(row.key(), row);
             bytes += row.weight();
         }
@@ -146,16 +149,18 @@ void found(VersionedRow row) {
             return;
         }
         boolean isLate = write.isLate(state.now.hybrid().millis());
-if (!isLate && !write.needsRows()) { ready.write(request, operation, write::toRows); return; }
-RowLookup each = new RowLookup(request, operation, crdts.horizon(), log.applied());
-if (isLate) each.heads = write.rows().keySet().stream().map(CellKeys::headOf).toList();
-if (write.hasIncrements()) fetch(each, each.keys()); else readWeights(each); }
+        if (!isLate && !write.needsRows()) {
+            ready.write(request, operation, write::toRows);
+            return;
+        }
+        RowLookup each = new RowLookup(request, operation, crdts.horizon(), log.applied());
+        if (isLate) each.heads = write.rows().keySet().stream().map(CellKeys::headOf).toList();
+        if (write.hasIncrements()) fetch(each, each.keys());
+        else readWeights(each);
+    }
 
     private void readWeights(RowLookup each) {
-        lookups.put(
-                state.out.fetch(
-                        new FetchRequest.RowWeights(each.keys(), log.durable())),
-                each);
+        lookups.put(state.out.fetch(new FetchRequest.RowWeights(each.keys(), log.durable())), each);
     }
 
     /// Only a row near its limit has to be read, and for a late write one with deletions.
@@ -164,7 +169,9 @@ if (write.hasIncrements()) fetch(each, each.keys()); else readWeights(each); }
         for (Bytes key : each.changes.keySet())
             weights.put(key, stored.get(weights.size()).plus(unappliedCells.weightOf(key)));
         if (each.isTooLarge()) refuse(each);
-        else if ((each.heads.isEmpty() || stored.stream().noneMatch(RowWeight::hasDeletions)) && cells.surelyFits(each.operation, key -> Objects.requireNonNull(weights.get(key))))
+        else if ((each.heads.isEmpty() || stored.stream().noneMatch(RowWeight::hasDeletions))
+                && cells.surelyFits(
+                        each.operation, key -> Objects.requireNonNull(weights.get(key))))
             decideCells(each, _ -> null, ready);
         else fetch(each, each.keys());
     }

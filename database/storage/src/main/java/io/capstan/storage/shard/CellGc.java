@@ -1,8 +1,5 @@
 package io.capstan.storage.shard;
 
-import java.util.Comparator;
-import java.util.function.Predicate;
-import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
@@ -11,14 +8,17 @@ import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Removes deleted and expired cells, by the rules of [TombstoneGc]: a version goes once nothing of
@@ -29,14 +29,15 @@ import org.jspecify.annotations.Nullable;
 /// back: they hold the deletion, and send no row without applying it.
 final class CellGc implements ShardGc {
     /// Deletions that only wait for their grace may take this part of a row's limit.
-private static final int GRACE_SHARE = 32;
+    private static final int GRACE_SHARE = 32;
 
-private final MergedRowWalk walk;
+    private final MergedRowWalk walk;
     private final MergedRows rows;
     private final VectorClock heldByAll;
     private final EmptiedRanges emptied = new EmptiedRanges();
     private HybridTime nextExpiry = HybridTime.MAX;
-    private HybridTime stepHorizon = HybridTime.ZERO; private HybridTime graceHorizon = HybridTime.MAX;
+    private HybridTime stepHorizon = HybridTime.ZERO;
+    private HybridTime graceHorizon = HybridTime.MAX;
 
     /// The head whose deletions are being applied; null if the partition has none.
     private @Nullable VersionedRow head;
@@ -53,9 +54,12 @@ private final MergedRowWalk walk;
         walk = new MergedRowWalk(store, rows);
     }
 
-    @Override public void keepDeletionsAfter(HybridTime time) { graceHorizon = time; }
+    @Override
+    public void keepDeletionsAfter(HybridTime time) {
+        graceHorizon = time;
+    }
 
-@Override
+    @Override
     public HybridTime nextExpiry() {
         return nextExpiry;
     }
@@ -115,7 +119,7 @@ private final MergedRowWalk walk;
     private void purgeHead(VersionedRow now, HybridTime horizon, KvBatch batch) {
         VersionedRow applied = appliedHeads.get(now.key());
         if (applied == null || rows.hasChanged(now.key())) return;
-        
+
         Set<RowVersion> swept = new LinkedHashSet<>(applied.versions());
         store(now, remaining(now, horizon, swept::contains), batch);
     }
@@ -136,21 +140,24 @@ private final MergedRowWalk walk;
         return !kept.isEmpty();
     }
 
-    private List<RowVersion> remaining(VersionedRow row, HybridTime horizon, Predicate<RowVersion> mayGo) {
-List<RowVersion> kept = new ArrayList<>();
-List<RowVersion> inGrace = new ArrayList<>();
-for (RowVersion version : row.versions()) {
-if (!isRemovable(version, horizon) || !mayGo.test(version)) kept.add(version);
-else if (!isRemovable(version, graceHorizon)) inGrace.add(version);
-}
-if (inGrace.isEmpty()) return kept;
-boolean areTooMany = new VersionedRow(row.key(), inGrace).weight() > rows.pieces.rowLimitBytes() / GRACE_SHARE;
-kept.addAll(areTooMany ? ForgottenDeletions.forget(inGrace, horizon) : inGrace);
-kept.sort(Comparator.comparing(RowVersion::dot));
-return kept;
-}
+    private List<RowVersion> remaining(
+            VersionedRow row, HybridTime horizon, Predicate<RowVersion> mayGo) {
+        List<RowVersion> kept = new ArrayList<>();
+        List<RowVersion> inGrace = new ArrayList<>();
+        for (RowVersion version : row.versions()) {
+            if (!isRemovable(version, horizon) || !mayGo.test(version)) kept.add(version);
+            else if (!isRemovable(version, graceHorizon)) inGrace.add(version);
+        }
+        if (inGrace.isEmpty()) return kept;
+        boolean areTooMany =
+                new VersionedRow(row.key(), inGrace).weight()
+                        > rows.pieces.rowLimitBytes() / GRACE_SHARE;
+        kept.addAll(areTooMany ? ForgottenDeletions.forget(inGrace, horizon) : inGrace);
+        kept.sort(Comparator.comparing(RowVersion::dot));
+        return kept;
+    }
 
-private void store(VersionedRow stored, List<RowVersion> kept, KvBatch batch) {
+    private void store(VersionedRow stored, List<RowVersion> kept, KvBatch batch) {
         for (RowVersion version : kept)
             if (version.expiry().isAfter(version.coordinatorTime()))
                 nextExpiry = HybridTime.min(nextExpiry, version.expiry());

@@ -155,16 +155,21 @@ public final class ColdReads {
         return new Read() {
             @Override
             public long from(ShardRows any) {
-                return within(ProgramBudget.COMMAND, any);
+                return within(ProgramBudget.COMMAND, any.programRows(stamp));
             }
 
             @Override
             public long beginningFrom(ShardRows any) {
-                return within(TRIAL, any);
+                try {
+                    return within(
+                            TRIAL,
+                            any.programRows(stamp).passingAtMost(NewestRows.MAX_DELETED_ON_LOOP));
+                } catch (NewestRows.TooManyDeleted _) {
+                    return NewestRows.MAX_DELETED_ON_LOOP;
+                }
             }
 
-            private long within(ProgramBudget full, ShardRows any) {
-                RowSource source = any.programRows(stamp);
+            private long within(ProgramBudget full, RowSource source) {
                 ProgramBudget budget = known.limits().scaled(full);
                 var run = ProgramRun.of(program, call.arguments(), source, keys, stamp, budget);
                 return run.costBytes() / BYTES_PER_ROW;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The newest rows of a range table, with those that the store does not have yet, for a program on
 /// the host's loop.
 final class NewestRows implements RowSource {
-    /// Ends a query that has passed too many deleted rows for the loop.
+    /// Ends a run that has passed too many deleted rows for the loop.
     static final class TooManyDeleted extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -23,6 +23,9 @@ final class NewestRows implements RowSource {
             super("too many deleted rows", null, false, false);
         }
     }
+
+    /// Passing so many deleted rows takes a command some milliseconds.
+    static final int MAX_DELETED_ON_LOOP = 4_096;
 
     private final PointInTimeView view;
     private final SnapshotRows stored;
@@ -38,8 +41,7 @@ final class NewestRows implements RowSource {
         this.unflushed = unflushed;
     }
 
-    /// Only for queries: replicas keep different deleted rows, so a command must not depend on
-    /// them.
+    /// Replicas keep different deleted rows, so they may decide only where a program runs.
     NewestRows passingAtMost(long deletedRows) {
         deletedLeft = deletedRows;
         return this;
@@ -64,10 +66,11 @@ final class NewestRows implements RowSource {
 
                         @Override
                         public boolean deletedRow(Bytes key) {
-                            passDeleted();
-                            return keys.contains(key);
+                            return --deletedLeft >= 0 && keys.contains(key);
                         }
                     });
+        // Only now, so that the view remembers the rows that it has passed.
+        if (deletedLeft < 0) throw new TooManyDeleted();
     }
 
     private void passDeleted() {

@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// reader thread runs it.
 public final class ProgramJob implements Readers.Job {
     private final KvStore.Snapshot snapshot;
+    private final boolean isLarge;
     private final Supplier<ProgramRun> work;
     private @Nullable ProgramRun run;
     private boolean waitsForDisk;
 
-    ProgramJob(KvStore.Snapshot snapshot, Supplier<ProgramRun> work) {
+    ProgramJob(KvStore.Snapshot snapshot, boolean isLarge, Supplier<ProgramRun> work) {
+        this.isLarge = isLarge;
         this.snapshot = snapshot;
         this.work = work;
     }
@@ -27,6 +29,11 @@ public final class ProgramJob implements Readers.Job {
     @Override
     public int maxExamined() {
         return Query.MAX_ROWS;
+    }
+
+    @Override
+    public boolean isLarge() {
+        return isLarge;
     }
 
     public void expectDisk() {

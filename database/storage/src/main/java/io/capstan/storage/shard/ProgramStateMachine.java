@@ -77,22 +77,31 @@ public final class ProgramStateMachine {
         return longEntry;
     }
 
-    /// A job with the same result as applying the call next would have. Empty if only the loop can
-    /// tell that result.
-    Optional<ProgramJob> commandJob(
-            Command.Program command, ShardPrograms known, HybridTime stamp) {
-        ProgramCall call = command.call();
-        if (dedup.isRepeated(command.tag().id())
-                || refusal(call, known).isPresent()
-                || !shard.transactions().prepared().isEmpty()
-                || shard.appliedStamp().isAfter(stamp)) return Optional.empty();
-        return Optional.of(
-                job(
-                        find(call, known),
-                        call.arguments(),
-                        keysHere(call),
-                        stamp,
-                        known.budgetOf(call, ProgramBudget.COMMAND)));
+    /// Whether a run now has the same result as applying the command next would have.
+    boolean mayRunAhead(Command.Program command, ShardPrograms known, HybridTime stamp) {
+        return !dedup.isRepeated(command.tag().id())
+                && refusal(command.call(), known).isEmpty()
+                && shard.transactions().prepared().isEmpty()
+                && !shard.appliedStamp().isAfter(stamp);
+    }
+
+    ProgramJob commandJob(ProgramCall call, ShardPrograms known, HybridTime stamp) {
+        return job(
+                find(call, known),
+                call.arguments(),
+                keysHere(call),
+                stamp,
+                known.budgetOf(call, ProgramBudget.COMMAND));
+    }
+
+    ProgramRun runCommand(ProgramCall call, ShardPrograms known, HybridTime stamp, RowSource rows) {
+        return ProgramRun.of(
+                find(call, known),
+                call.arguments(),
+                rows,
+                keysHere(call),
+                stamp,
+                known.budgetOf(call, ProgramBudget.COMMAND));
     }
 
     Outcome apply(
@@ -109,14 +118,7 @@ public final class ProgramStateMachine {
             ProgramRun run =
                     longEntry
                             .runOf(index)
-                            .orElseGet(() ->
-                                    ProgramRun.of(
-                                            program,
-                                            call.arguments(),
-                                            unreservedRows(stamp),
-                                            keysHere(call),
-                                            stamp,
-                                            known.budgetOf(call, ProgramBudget.COMMAND)));
+                            .orElseGet(() -> runCommand(call, known, stamp, unreservedRows(stamp)));
             pendingCostBytes += run.costBytes();
             return switch (run) {
                 case ProgramRun.Failed failed -> recorded(command, failed.refusal(call.kind()));
@@ -290,6 +292,8 @@ public final class ProgramStateMachine {
         KvStore.Snapshot snapshot = shard.rows().snapshot();
         RowSource rows = shard.rows().programRows(snapshot, time);
         return new ProgramJob(
-                snapshot, () -> ProgramRun.of(program, arguments, rows, keys, time, budget));
+                snapshot,
+                budget.isLifted(),
+                () -> ProgramRun.of(program, arguments, rows, keys, time, budget));
     }
 }

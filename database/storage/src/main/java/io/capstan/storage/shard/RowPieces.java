@@ -79,7 +79,9 @@ final class RowPieces {
         minRowBytes = bytes / MAX_PIECES;
     }
 
-long rowLimitBytes() { return (long) minRowBytes * MAX_PIECES; }
+    long rowLimitBytes() {
+        return (long) minRowBytes * MAX_PIECES;
+    }
 
     void useVersion(ClusterVersion version) {
         isAllowed = version.allows(Feature.ROW_PIECES);

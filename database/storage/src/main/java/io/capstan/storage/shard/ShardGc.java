@@ -16,9 +16,8 @@ public interface ShardGc {
     /// `batch`. Returns whether the pass is complete.
     boolean endStep(KvBatch batch);
 
-/// From the next step on, a table of cells keeps later deletions, or marks in their place.
-default void keepDeletionsAfter(HybridTime time) {}
-
+    /// From the next step on, a table of cells keeps later deletions, or marks in their place.
+    default void keepDeletionsAfter(HybridTime time) {}
 
     /// A whole step on this thread.
     default boolean runStep(HybridTime horizon, int limit, KvBatch batch) {

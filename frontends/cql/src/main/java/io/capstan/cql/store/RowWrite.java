@@ -1,6 +1,5 @@
 package io.capstan.cql.store;
 
-import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
@@ -9,6 +8,7 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.kernel.cell.Increments;
 import io.capstan.kernel.cell.RecordedWrites;
 import io.capstan.kernel.cell.RowRoom;
@@ -141,5 +141,8 @@ record RowWrite(String table, Role role, List<Mutation.Put> rows) {
         }
     }
 
-boolean isLate(long nowMillis) { return rows.stream().anyMatch(row -> ForgottenDeletions.isLate(Cells.decode(row.value()), nowMillis)); }
+    boolean isLate(long nowMillis) {
+        return rows.stream()
+                .anyMatch(row -> ForgottenDeletions.isLate(Cells.decode(row.value()), nowMillis));
+    }
 }

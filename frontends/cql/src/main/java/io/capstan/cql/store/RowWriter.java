@@ -49,7 +49,10 @@ record RowWriter(TableRequests requests) {
         List<RowWrite> asking =
                 hasPromises()
                         ? writes.stream()
-                                .filter(write -> write.mayFillARow() || write.isLate(requests.node().loop().wallMillis()))
+                                .filter(write ->
+                                        write.mayFillARow()
+                                                || write.isLate(
+                                                        requests.node().loop().wallMillis()))
                                 .map(write -> write.withContext(RowRoom.ASKING))
                                 .toList()
                         : List.of();

@@ -14,6 +14,7 @@ import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.BudgetExceeded;
+import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Limits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,6 +60,9 @@ final class ScriptRun {
     private final long maxBytes;
     private final Budget budget;
 
+    /// The part of the used budget that the database holds.
+    private long bytesOfCommands;
+
     /// As in Redis, a full database judges only a script's first write, and so stops none halfway.
     private boolean mustFreeSpace;
 
@@ -73,7 +77,10 @@ final class ScriptRun {
                 limits == null
                         ? MAX_STEPS
                         : STEPS_PER_CALL_STEP * call.database().scaled(limits.steps());
-        maxBytes = limits == null ? MAX_ALLOCATED_BYTES : limits.memoryBytes();
+        maxBytes =
+                limits == null
+                        ? MAX_ALLOCATED_BYTES
+                        : limits.memoryBytes() - call.database().heldBytes();
         budget = new Budget(maxSteps, maxBytes, limits != null);
         mustFreeSpace = limits != null && limits.isFull();
     }
@@ -135,16 +142,33 @@ final class ScriptRun {
                 throw new RedisError(
                         "OOM command not allowed when the database is full; delete keys, or give its table more space");
             if (command.is(Command.Flag.WRITES)) mustFreeSpace = false;
-            return new Call(
+            return runInSharedMemory(
+                    new Call(
                             call.database(),
                             call.commands(),
                             command,
                             words,
                             isResp3,
-                            Call.Origin.SCRIPT)
-                    .run();
+                            Call.Origin.SCRIPT));
         } catch (RedisError error) {
             return error.reply();
+        }
+    }
+
+    /// Under [Limits], a command has the memory that the script has left, and the other way round.
+    private Reply runInSharedMemory(Call inner) {
+        if (limits == null) return inner.run();
+        Database database = call.database();
+        long heldBefore = database.heldBytes();
+        long allocated = maxBytes - budget.remainingBytes() - bytesOfCommands;
+        database.hold(allocated);
+        try {
+            return inner.run();
+        } finally {
+            database.hold(-allocated);
+            long added = Math.min(database.heldBytes() - heldBefore, budget.remainingBytes());
+            bytesOfCommands += added;
+            budget.allocate(added);
         }
     }
 
@@ -197,7 +221,7 @@ final class ScriptRun {
 
     private void pay() {
         long steps = maxSteps - budget.remainingSteps();
-        long bytes = maxBytes - budget.remainingBytes();
+        long bytes = maxBytes - budget.remainingBytes() - bytesOfCommands;
         call.database().spend(steps / STEPS_PER_UNIT + bytes / BYTES_PER_UNIT);
     }
 

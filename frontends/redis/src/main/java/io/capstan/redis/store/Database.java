@@ -90,6 +90,10 @@ public final class Database {
         hold(count * Storage.OBJECT_BYTES);
     }
 
+    public long heldBytes() {
+        return storage.heldBytes();
+    }
+
     public long number() {
         return storage.state.number;
     }

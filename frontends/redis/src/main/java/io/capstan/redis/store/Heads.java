@@ -25,6 +25,10 @@ final class Heads {
     /// The row key and the name of each changed key.
     private final NavigableMap<Bytes, Bytes> changed = new TreeMap<>();
 
+    /// A long call remembers only this one of the absent keys: a cleanup tries several for each
+    /// job.
+    private @Nullable Bytes lastAbsent;
+
     Heads(Storage storage) {
         this.storage = storage;
         area = RowKeys.generation(storage.state.generation);
@@ -38,7 +42,12 @@ final class Heads {
         if (key.length() > Database.MAX_KEY_BYTES) return null;
         Optional<Value> value = known.get(key);
         if (value == null) {
+            if (Objects.equals(key, lastAbsent)) return null;
             value = storage.rows.value(RowKeys.hashed(prefix, key)).map(row -> held(key, row));
+            if (value.isEmpty() && storage.limits != null && storage.limits.isLong()) {
+                lastAbsent = key;
+                return null;
+            }
             storage.hold(Storage.OBJECT_BYTES + key.length());
             known.put(key, value);
         }

@@ -9,8 +9,8 @@ import io.capstan.core.wire.WireWriter;
 /// step. Calls of cluster version 14 have none, and keep the budget of every shard program.
 ///
 /// @param steps a step is a row that is read or written, or other work that takes as long
-/// @param memoryBytes for the pages, keys and replies that the run holds; and again for what a
-///   script allocates
+/// @param memoryBytes for the pages, keys and replies that the run holds, and what a script
+///   allocates
 /// @param isLong whether it runs beside the event loop, and may have a reply of several frames
 /// @param isFull whether the table has no space left, so that a script must begin by freeing some
 public record Limits(int steps, long memoryBytes, boolean isLong, boolean isFull) {
@@ -27,7 +27,8 @@ public record Limits(int steps, long memoryBytes, boolean isLong, boolean isFull
             ClusterSettings settings, long budgetBytes, boolean isLong, boolean isFull) {
         int steps = settings.redisMaxSteps();
         long bytes = settings.redisMaxMemoryBytes();
-        if (bytes == 0) bytes = Math.min(budgetBytes, MAX_DERIVED_MEMORY_BYTES);
+        // An entry that does not fit the heap would end every replica, and again at each start.
+        bytes = Math.min(budgetBytes, bytes == 0 ? MAX_DERIVED_MEMORY_BYTES : bytes);
         return isLong
                 ? new Limits(steps, bytes, true, isFull)
                 : new Limits(
@@ -38,19 +39,21 @@ public record Limits(int steps, long memoryBytes, boolean isLong, boolean isFull
     }
 
     public BudgetExceeded stepsExceeded() {
-        return exceeded(steps + " steps", ClusterSetting.REDIS_MAX_STEPS);
+        return exceeded(steps + " steps", ClusterSetting.REDIS_MAX_STEPS.settingName());
     }
 
     public BudgetExceeded memoryExceeded() {
-        return exceeded(memoryBytes + " bytes of memory", ClusterSetting.REDIS_MAX_MEMORY);
+        return exceeded(
+                memoryBytes + " bytes of memory",
+                ClusterSetting.REDIS_MAX_MEMORY.settingName() + " and the nodes' memory_budget");
     }
 
-    private static BudgetExceeded exceeded(String amount, ClusterSetting setting) {
+    private static BudgetExceeded exceeded(String amount, String setting) {
         return new BudgetExceeded(
                 "ERR the command needs more than "
                         + amount
                         + ", so its changes were taken back; raise the cluster's setting "
-                        + setting.settingName()
+                        + setting
                         + ", or do less at once");
     }
 

@@ -61,6 +61,10 @@ final class Storage {
         requireRoom(0);
     }
 
+    long heldBytes() {
+        return heldBytes;
+    }
+
     void requireRoom(long bytes) {
         if (limits == null) return;
         if (heldBytes + bytes > limits.memoryBytes()) throw limits.memoryExceeded();

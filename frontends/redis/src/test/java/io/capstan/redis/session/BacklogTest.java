@@ -107,4 +107,15 @@ class BacklogTest {
         assertThat(redis.connect(1).run("rpush q a", "lpop q", "llen working"))
                 .isEqualTo("1 | nil | 1");
     }
+
+    @Test
+    void aScriptAndItsCommandsShareOneLimitOfMemory() {
+        redis.set("redis.max_memory", "1MiB");
+        String allocate = " local s = string.rep('x', 700000)";
+        String write = " for i = 1, 150 do redis.call('setrange', math.random(), 999, 'x') end";
+        assertThat(eval(allocate)).isEqualTo("nil");
+        assertThat(eval(write)).isEqualTo("nil");
+        assertThat(eval(allocate + write)).contains("redis.max_memory");
+        assertThat(eval(write + allocate)).contains("redis.max_memory");
+    }
 }
