@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.RoleTimes;
 import io.capstan.core.access.Roles;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.RoleCodec;
 import io.capstan.kernel.roles.RoleEditor;
+import io.capstan.kernel.roles.RoleLimits;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.UndoRecord;
 import io.capstan.sql.error.SqlException;
@@ -19,8 +23,10 @@ import io.capstan.sql.store.WaitLimit;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,8 +101,55 @@ class RoleCommitTest extends SimulatedSqlCases implements AccessPolicy, WaitLimi
                         new RoleChange.Create("capstan", true),
                         new RoleChange.AddGrant("capstan", Grant.EVERYTHING)));
         for (String sql : List.of("TABLE public.t", "ALTER ROLE capstan PASSWORD NULL"))
-            assertThatThrownBy(() -> run(old, sql)).hasMessageContaining("permission denied");
+            assertThatThrownBy(() -> run(old, sql)).hasMessageContaining("terminating connection");
         run(secure(2), "TABLE t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DROP USER ann",
+                "REVOKE staff FROM ann",
+                "DROP ROLE staff; CREATE ROLE staff ROLE ann",
+                "ALTER ROLE staff RENAME TO crew"
+            })
+    void anUndoRestoresTheTimes(String change) {
+        SqlConnection session = secure(1);
+        run(
+                session,
+                "CREATE TABLE t (id int)",
+                "CREATE ROLE staff",
+                "CREATE USER ann IN ROLE staff",
+                "CREATE ROLE newest");
+        Bytes before = RoleCodec.encodeAll(roles);
+        List<UndoRecord> records = new ArrayList<>();
+        afterChange = () -> records.addAll(UndoRecord.allIn(roles));
+        run(session, ("BEGIN; INSERT INTO t VALUES (1);" + change + "; COMMIT").split(";", -1));
+        apply(records.getFirst().undo());
+        assertThat(RoleCodec.encodeAll(roles)).isEqualTo(before);
+    }
+
+    @Test
+    void timesAndUndoRecordsHaveRoomOfTheirOwn() {
+        Bytes key = Bytes.wrap(new byte[32]);
+        var password = Optional.of(new PasswordVerifier(4096, key.slice(0, 16), key, key));
+        List<String> users = IntStream.range(0, 3500).mapToObj(i -> "app_user_" + i).toList();
+        List<RoleChange> changes = new ArrayList<>(List.of(new RoleChange.Create("staff", false)));
+        for (String user : users)
+            changes.addAll(
+                    List.of(
+                            new RoleChange.Create(user, true),
+                            new RoleChange.SetPassword(user, password),
+                            new RoleChange.AddMembership(user, "staff")));
+        var editor = new RoleEditor(roles);
+        changes.forEach(editor::apply);
+        roles =
+                RoleTimes.stamped(
+                        roles, editor.result(), changes, HybridTime.ofMillis(1_800_000_000_000L));
+        assertThat(RoleLimits.problem(Roles.INITIAL, roles)).isEmpty();
+        apply(
+                new UndoRecord(Roles.UNDO_PREFIX + 1, "capstan", changes.subList(0, 3000))
+                        .creation());
     }
 
     @Override
@@ -121,7 +174,11 @@ class RoleCommitTest extends SimulatedSqlCases implements AccessPolicy, WaitLimi
         for (RoleChange change : changes)
             if (editor.apply(change).isPresent())
                 throw new SqlException(SqlState.UNDEFINED_OBJECT, "refused");
-        roles = RoleTimes.stamped(roles, editor.result(), changes, RoleTimes.latest(roles).next());
+        Roles after =
+                RoleTimes.stamped(
+                        roles, editor.result(), changes, RoleTimes.latest(roles).plusMillis(1));
+        assertThat(RoleLimits.problem(roles, after)).isEmpty();
+        roles = after;
     }
 
     @Override

@@ -375,7 +375,48 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
         assertThat(call(() -> engine.find("a", Optional.of("bob"))).orElseThrow().name())
                 .isEqualTo("other");
         assertThatThrownBy(() -> call(() -> engine.find("a")))
-                .hasMessageContaining("a@capstan@bob");
+                .hasMessageContainingAll("a@capstan.", "@bob");
+    }
+
+    private SqlConnection connectTo(String database, int number) {
+        return call(
+                () -> new SqlConnection(connection.process(), database, number, false, _ -> {}));
+    }
+
+    @Test
+    void idsStayWithARenamedDatabaseAndPassToNoCopy() {
+        String start = startInSql("a", "{\"id\": 1}");
+        run(connection, "CREATE DATABASE s");
+        run(connectTo("s", 7), "CREATE TABLE orders (id int)", start);
+        pass(2);
+        run(connection, "ALTER DATABASE s RENAME TO s2", "CREATE DATABASE s TEMPLATE s2");
+        SqlConnection renamed = connectTo("s2", 8);
+        SqlConnection copy = connectTo("s", 9);
+        assertThat(run(renamed, "SELECT 1 FROM capstan_sagas")).hasSize(1);
+        assertThat(run(copy, "SELECT 1 FROM capstan_sagas")).isEmpty();
+        run(renamed, start);
+        run(copy, start);
+        pass(2);
+        assertThat(run(renamed, "TABLE orders")).hasSize(1);
+        assertThat(run(copy, "TABLE orders")).hasSize(2);
+    }
+
+    @Test
+    void ownersShareTheirIdsUnderTheEarlierRules() {
+        String start = startInSql("a", "{\"id\": 1}");
+        run(
+                connection,
+                "CREATE USER bob SUPERUSER",
+                "ALTER DATABASE capstan SET capstan.earlier_rules = on",
+                start);
+        assertThatThrownBy(() -> run(connection, "SET ROLE bob", start))
+                .hasMessageContaining("CAP-2002");
+        run(
+                connection,
+                "RESET ROLE",
+                "ALTER DATABASE capstan SET capstan.earlier_rules = off",
+                start);
+        assertThat(run(connection, "SELECT 1 FROM capstan_sagas")).hasSize(1);
     }
 
     @Test

@@ -47,6 +47,16 @@ final class Corrections {
                             "a connection ends with 57P01 once another database takes its database's name",
                             _ -> true),
                     new Correction(
+                            "tcp_keepalives_* and tcp_user_timeout take effect, also stored ones; a dropped user's connections end",
+                            _ -> true),
+                    new Correction(
+                            "a new function, type or table hides no built-in one; below version 14, no definition may call a function that 0.4 added",
+                            _ -> true),
+                    new Correction("new tables inherit their database's placement", _ -> true),
+                    new Correction(
+                            "a database that is created later has PostgreSQL's access rules, and the owners that its dump names must exist",
+                            _ -> true),
+                    new Correction(
                             "statistics, triggers and policies need USAGE of their table's schema",
                             catalog -> catalog.schemas().size() > 1),
                     new Correction(
@@ -59,6 +69,15 @@ final class Corrections {
 
     private static final List<OfTables> OF_TABLES =
             List.of(
+                    new OfTables(
+                            "a client whose host answers no packet for a minute is disconnected, and loses its locks",
+                            table -> !table.id().equals(TableId.SYSTEM)),
+                    new OfTables(
+                            "a missing Kafka topic blocks its sink at once; a node without the key file refuses new secrets while others encrypt",
+                            table -> !table.id().equals(TableId.SYSTEM)),
+                    new OfTables(
+                            "the last damaged copies of a leaderless table wait for capstan recover",
+                            table -> table.policy().has(Trait.REQUEST_QUORUMS)),
                     new OfTables(
                             "a saga's step is denied if it uses an answer that was too large to keep",
                             table -> table.name().equals(SagaRows.TABLE)),

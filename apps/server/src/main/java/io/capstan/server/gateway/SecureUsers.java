@@ -69,8 +69,10 @@ record SecureUsers(
         return isDropped(user) ? NONE : security.roles().permissions(user.name()).orElse(NONE);
     }
 
-    private boolean isDropped(User user) {
-        return !security.roles().created(user.name()).equals(user.created());
+    @Override
+    public boolean isDropped(User user) {
+        return roles().find(user.name()).isEmpty()
+                || !security.roles().created(user.name()).equals(user.created());
     }
 
     @Override

@@ -3,9 +3,10 @@ package io.capstan.core.access;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,7 +21,15 @@ public final class RoleTimes {
     private static final String CREATED = SINCE + "created";
     private static final String INHERITS = SINCE + "inherit";
 
-    /// Twice as long as any history is kept. Older times are forgotten, except those of creation.
+    private static final String RENAMED = SINCE + "renamed";
+
+    /// These two tell [#stamped] of a rename and of an undo, and are never stored.
+    private static final String FORMER_NAME = SINCE + "named";
+
+    private static final String RESTORED = SINCE + "undo ";
+
+    /// Twice as long as any history is kept. Older times are forgotten, except those that identify
+    /// a role.
     private static final long KEPT_MILLIS = Duration.ofDays(14).toMillis();
 
     private RoleTimes() {}
@@ -28,9 +37,7 @@ public final class RoleTimes {
     /// `after`, with the time `now` for all that `before` lacks.
     public static Roles stamped(
             Roles before, Roles after, List<RoleChange> changes, HybridTime now) {
-        Set<String> created = new TreeSet<>();
-        for (RoleChange change : changes)
-            if (change instanceof RoleChange.Create) created.add(change.role());
+        Map<String, String> formerNames = formerNames(before, changes);
         // What a transaction has granted counts from its commit, which may also have masked rows.
         List<HybridTime> settled =
                 changes.stream()
@@ -45,24 +52,93 @@ public final class RoleTimes {
             SortedMap<String, String> own = new TreeMap<>(after.attributes(role.name()));
             own.keySet().removeIf(name -> name.startsWith(SINCE));
             all.put(role.name(), own);
-            Set<String> had =
-                    created.contains(role.name())
-                            ? Collections.emptySet()
-                            : facts(before, before.find(role.name()).orElseThrow());
+            Map<String, HybridTime> had = earlierTimes(before, role, formerNames);
             for (String fact : facts(after, role)) {
-                HybridTime time = had.contains(fact) ? time(before, role.name(), fact) : now;
-                if (settled.contains(time) && !fact.equals(CREATED)) time = now;
+                boolean identifies = fact.equals(CREATED) || fact.equals(RENAMED);
+                HybridTime time =
+                        after.attributes(role.name()).containsKey(RESTORED + fact)
+                                ? time(after, role.name(), RESTORED + fact)
+                                : had.getOrDefault(fact, now);
+                if (settled.contains(time) && !identifies) time = now;
                 if (time.isAfter(HybridTime.ZERO)
-                        && (fact.equals(CREATED) || time.plusMillis(KEPT_MILLIS).isAfter(now)))
+                        && (identifies || time.plusMillis(KEPT_MILLIS).isAfter(now)))
                     own.put(fact, Long.toString(time.value()));
             }
         }
         return new Roles(after.all(), all);
     }
 
+    /// What each role was called before the changes. New ones are absent.
+    private static Map<String, String> formerNames(Roles before, List<RoleChange> changes) {
+        Map<String, String> names = new TreeMap<>();
+        before.all().forEach(role -> names.put(role.name(), role.name()));
+        for (RoleChange change : changes) {
+            if (change instanceof RoleChange.Create) names.remove(change.role());
+            if (change instanceof RoleChange.SetAttribute set && set.name().equals(FORMER_NAME)) {
+                names.remove(set.role());
+                set.value().map(names::get).ifPresent(former -> names.put(set.role(), former));
+            }
+        }
+        return names;
+    }
+
+    /// The times of what is not new about a role. The time of its creation covers that it inherits.
+    private static Map<String, HybridTime> earlierTimes(
+            Roles before, Role role, Map<String, String> formerNames) {
+        Map<String, HybridTime> times = new TreeMap<>();
+        String former = formerNames.get(role.name());
+        if (former == null) {
+            times.put(INHERITS, HybridTime.ZERO);
+            times.put(RENAMED, HybridTime.ZERO);
+            return times;
+        }
+        Role old = before.find(former).orElseThrow();
+        for (String fact : facts(before, old.withMemberOf(List.of())))
+            times.put(fact, time(before, former, fact));
+        for (String group : role.memberOf()) {
+            String formerGroup = formerNames.get(group);
+            if (formerGroup != null && old.memberOf().contains(formerGroup))
+                times.put(ofMembership(group), time(before, former, ofMembership(formerGroup)));
+        }
+        if (!former.equals(role.name())) times.remove(RENAMED);
+        return times;
+    }
+
+    /// Follows the changes that replace a role by one of another name, so that it and its members
+    /// keep their times.
+    public static RoleChange renaming(String from, String to) {
+        return new RoleChange.SetAttribute(to, FORMER_NAME, Optional.of(from));
+    }
+
+    /// Follows the undo of `changes`, so that what returns has its times of `before`.
+    public static List<RoleChange> restoring(Roles before, Roles after, List<RoleChange> changes) {
+        Map<String, String> formerNames = formerNames(before, changes);
+        Predicate<String> stays = name -> name.equals(formerNames.get(name));
+        List<RoleChange> restored = new ArrayList<>();
+        for (Role role : before.all()) {
+            Set<String> lost = facts(before, role);
+            after.find(role.name())
+                    .filter(now -> stays.test(now.name()))
+                    .map(now -> now.withMemberOf(now.memberOf().stream().filter(stays).toList()))
+                    .ifPresent(now -> lost.removeAll(facts(after, now)));
+            for (String fact : lost)
+                restored.add(
+                        new RoleChange.SetAttribute(
+                                role.name(),
+                                RESTORED + fact,
+                                Optional.of(
+                                        Long.toString(time(before, role.name(), fact).value()))));
+        }
+        return restored;
+    }
+
+    public static boolean isTime(String attribute) {
+        return attribute.startsWith(SINCE);
+    }
+
     /// Tells a role from an earlier one of its name.
     public static HybridTime created(Roles roles, String role) {
-        return time(roles, role, CREATED);
+        return HybridTime.max(time(roles, role, CREATED), time(roles, role, RENAMED));
     }
 
     /// No role has gained anything after this time.
@@ -100,7 +176,7 @@ public final class RoleTimes {
     }
 
     private static Set<String> facts(Roles roles, Role role) {
-        Set<String> facts = new TreeSet<>(List.of(CREATED, INHERITS));
+        Set<String> facts = new TreeSet<>(List.of(CREATED, RENAMED, INHERITS));
         role.grants().forEach(grant -> facts.add(ofGrant(grant)));
         role.memberOf().forEach(other -> facts.add(ofMembership(other)));
         for (String name : roles.attributes(role.name()).keySet()) {

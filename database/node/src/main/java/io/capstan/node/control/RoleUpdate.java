@@ -16,6 +16,7 @@ import io.capstan.core.secret.SecretUnavailable;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.RoleCodec;
 import io.capstan.kernel.roles.RoleEditor;
+import io.capstan.kernel.roles.RoleLimits;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
 import java.util.List;
@@ -30,8 +31,6 @@ record RoleUpdate(
         List<Mutation> mutations,
         Optional<Outcome.Refused> refusalIfUnchanged)
         implements ClusterOperation {
-    /// The size of all roles together; a change that exceeds it is refused.
-    static final int MAX_BYTES = 512 << 10;
 
     static RoleUpdate of(
             Catalog catalog, List<RoleChange> changes, AccessKeySealing sealing, HybridTime now) {
@@ -56,23 +55,17 @@ record RoleUpdate(
                     List.of(),
                     Refusal.refused(ErrorCode.MALFORMED, "the node " + missing.getMessage()));
         }
-        Bytes value =
-                RoleCodec.encodeAll(
-                        catalog.versionRefusal(Feature.RIGHTS_HISTORY, "the time of a grant")
-                                        .isEmpty()
-                                ? RoleTimes.stamped(before, editor.result(), changes, now)
-                                : editor.result());
-        if (value.length() <= MAX_BYTES)
+        Roles after =
+                catalog.versionRefusal(Feature.RIGHTS_HISTORY, "the time of a grant").isEmpty()
+                        ? RoleTimes.stamped(before, editor.result(), changes, now)
+                        : editor.result();
+        Optional<String> problem = RoleLimits.problem(before, after);
+        if (problem.isEmpty())
             return new RoleUpdate(
                     conditions,
-                    List.of(new Mutation.Put(CatalogKeys.ROLES, value)),
+                    List.of(new Mutation.Put(CatalogKeys.ROLES, RoleCodec.encodeAll(after))),
                     Optional.empty());
-        var tooLarge =
-                new Outcome.Refused(
-                        ErrorCode.VALUE_TOO_LARGE,
-                        "users and grants would exceed "
-                                + MAX_BYTES
-                                + " bytes; drop some, or share grants through roles");
+        var tooLarge = new Outcome.Refused(ErrorCode.VALUE_TOO_LARGE, problem.get());
         return new RoleUpdate(conditions, List.of(), Optional.of(tooLarge));
     }
 

@@ -266,7 +266,12 @@ final class Subscriber implements Channels.Subscriber {
 
     @Override
     public void deliver(Channels.Message message) {
-        if (client.isEnding || !mayRead(message)) return;
+        if (client.isEnding) return;
+        if (!mayRead(message)) {
+            if (client.user != null && client.shared.node.users().isDropped(client.user))
+                client.end();
+            return;
+        }
         SharedMessage encoded = message.encoded(client.isResp3);
         unsentBytes = client.connection.isWritable() ? 0 : unsentBytes + encoded.bytes().length();
         if (unsentBytes > MAX_UNSENT_BYTES) client.end();

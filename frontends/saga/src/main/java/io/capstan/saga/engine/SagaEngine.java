@@ -2,7 +2,6 @@ package io.capstan.saga.engine;
 
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
-import io.capstan.client.saga.SagaAction;
 import io.capstan.client.saga.SagaDefinition;
 import io.capstan.client.saga.SagaStatus;
 import io.capstan.client.saga.SagaValue;
@@ -20,8 +19,10 @@ import io.capstan.saga.store.SagaReader;
 import io.capstan.saga.store.SagaRecord;
 import io.capstan.saga.store.SagaTable;
 import io.capstan.saga.store.StoredSaga;
+import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.store.KvTransaction;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -81,43 +82,68 @@ public final class SagaEngine implements AutoCloseable {
 
     private Optional<StoredSaga> startedBySql(SagaPlan plan) {
         return reader.inDatabases(plan.id()).stream()
-                .filter(id -> id.owner().equals(plan.owner()))
+                .filter(id -> isOwnedBy(id, plan.owner()))
                 .flatMap(id -> read(id.toString()).stream())
                 .filter(saga -> saga.plan().isRepeatedBy(plan))
                 .findFirst();
     }
 
-    /// A saga that the owner has started without SQL, or before the upgrade, must not run twice.
-    private boolean continuesSagaOfCluster(SagaId id, SagaPlan plan) {
+    private boolean isOwnedBy(SagaId id, String owner) {
+        return id.owner().isEmpty()
+                ? reader.find(id.toString()).filter(saga -> saga.owner().equals(owner)).isPresent()
+                : id.owner().equals(owner);
+    }
+
+    /// A saga that was started without SQL, or before the upgrade, must not run twice.
+    private boolean continuesSagaOfCluster(SagaId id, SagaPlan plan, String database) {
         return reader.find(id.name())
-                .filter(saga -> saga.owner().equals(plan.owner()))
+                .filter(saga -> id.owner().isEmpty() || saga.owner().equals(plan.owner()))
                 .flatMap(_ -> runner.store().read(id.name()))
                 .map(StoredSaga::plan)
                 .filter(old ->
-                        old.isRepeatedBy(plan)
-                                || old.definition().steps().stream()
-                                        .anyMatch(step ->
-                                                step.action() instanceof SagaAction.Sql sql
-                                                        && sql.database().equals(id.database())))
+                        old.isRepeatedBy(
+                                        new SagaPlan(
+                                                plan.id(),
+                                                plan.instance(),
+                                                old.owner(),
+                                                plan.definition(),
+                                                plan.input()))
+                                || old.databases().contains(database))
                 .isPresent();
+    }
+
+    /// Nor must one that was started before the database changed whether owners share their ids.
+    private SagaId continuedInDatabase(SagaId wanted, String owner) {
+        return reader.inDatabases(wanted.name()).stream()
+                .filter(id -> id.database().equals(wanted.database()))
+                .filter(id -> wanted.owner().isEmpty() || isOwnedBy(id, owner))
+                .min(Comparator.comparing(id -> !id.owner().equals(owner)))
+                .orElse(wanted);
     }
 
     /// Like [#run], but the saga exists only if the transaction commits. Its first lease names a
     /// runner that never lives. So any node takes it over within seconds, unless this one has run
     /// the result after the commit.
+    ///
+    /// @param definitionIn what the same text meant while the database had another name
     Runnable runAtCommit(
             KvTransaction transaction,
-            String owner,
-            SagaId wanted,
+            SqlSagas.Start start,
             SagaDefinition definition,
+            Function<String, SagaDefinition> definitionIn,
             SagaValue.Fields input,
             boolean plansSql) {
+        String owner = start.owner();
+        var wanted = new SagaId(start.id(), start.scope().databaseId(), start.scope().owner());
         var asked =
                 new SagaPlan(
                         wanted.toString(), runner.runtime().randomLong(), owner, definition, input);
         requireValid(wanted.name(), asked);
         requireRoom(asked.id());
-        String id = continuesSagaOfCluster(wanted, asked) ? wanted.name() : asked.id();
+        String id =
+                continuesSagaOfCluster(wanted, asked, start.database())
+                        ? wanted.name()
+                        : continuedInDatabase(wanted, owner).toString();
         var plan = new SagaPlan(id, asked.instance(), owner, definition, input);
         check(plan, plansSql);
         table.createUnlessExists();
@@ -126,7 +152,14 @@ public final class SagaEngine implements AutoCloseable {
                         .createIn(
                                 transaction,
                                 new StoredSaga(plan, runner.firstRecord(plan, plan.instance())));
-        requireSame(saga, plan);
+        boolean repeatsAfterRename =
+                !id.equals(wanted.name())
+                        && saga.plan().databases().stream()
+                                .filter(name -> !name.equals(start.database()))
+                                .map(name ->
+                                        new SagaPlan(id, 0, owner, definitionIn.apply(name), input))
+                                .anyMatch(saga.plan()::isRepeatedBy);
+        if (!repeatsAfterRename) requireSame(saga, plan);
         long firstHolder = saga.plan().instance();
         return () -> runner.turns().run(() -> adoptCommitted(id, firstHolder));
     }
@@ -194,7 +227,7 @@ public final class SagaEngine implements AutoCloseable {
         if (exact.isPresent()) return exact;
         List<SagaId> named =
                 reader.inDatabases(id).stream()
-                        .filter(each -> owner.map(each.owner()::equals).orElse(true))
+                        .filter(each -> owner.map(user -> isOwnedBy(each, user)).orElse(true))
                         .toList();
         if (named.size() > 1)
             throw invalid("several sagas have the id " + id + "; name one of " + named);

@@ -40,16 +40,14 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE, "the input of a saga must be a JSON object");
         try {
-            SagaFile file = SagaFile.parse(saga.definition().getBytes(UTF_8), saga.database());
+            SagaFile file = parse(saga, saga.database());
             SagaValue.Fields input = file.input(given);
             return call(() ->
                     engine.runAtCommit(
                             transaction,
-                            saga.owner(),
-                            saga.isScoped()
-                                    ? new SagaId(saga.id(), saga.database(), saga.owner())
-                                    : SagaId.ofCluster(saga.id()),
+                            saga,
                             file.definition(),
+                            name -> parse(saga, name).definition(),
                             input,
                             plansSql));
         } catch (MalformedFileException mistake) {
@@ -60,21 +58,25 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
     }
 
     @Override
-    public List<Saga> find(String database, String id) {
-        return call(() -> engine.findIn(database, id)).stream().map(SagasForSql::row).toList();
+    public List<Saga> find(String databaseId, String id) {
+        return call(() -> engine.findIn(databaseId, id)).stream().map(SagasForSql::row).toList();
     }
 
     @Override
-    public void list(String database, Optional<String> owner, Consumer<Saga> each) {
+    public void list(String databaseId, Optional<String> owner, Consumer<Saga> each) {
         Bytes next = Bytes.EMPTY;
         do {
             Bytes after = next;
             SagaPage page = call(() -> engine.list(owner, false, after, Integer.MAX_VALUE));
             page.sagas().stream()
-                    .filter(saga -> SagaId.parse(saga.id()).isVisibleIn(database))
+                    .filter(saga -> SagaId.parse(saga.id()).isVisibleIn(databaseId))
                     .forEach(saga -> each.accept(row(saga)));
             next = page.next();
         } while (!next.isEmpty());
+    }
+
+    private static SagaFile parse(Start saga, String database) {
+        return SagaFile.parse(saga.definition().getBytes(UTF_8), database);
     }
 
     private static Saga row(SagaStatus saga) {

@@ -4,7 +4,9 @@ package io.capstan.saga.store;
 /// take or lock it. Keys and records have the [full form][#toString], `NAME@DATABASE@OWNER`.
 ///
 /// @param name what the user has chosen
-/// @param database empty, like `owner`, if the name is one of the whole cluster
+/// @param database its identity, which outlasts a rename; empty if the name is one of the whole
+///   cluster
+/// @param owner empty if all owners share the name
 public record SagaId(String name, String database, String owner) {
     static final String SEPARATOR = "@";
 

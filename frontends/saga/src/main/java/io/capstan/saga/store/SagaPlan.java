@@ -1,9 +1,12 @@
 package io.capstan.saga.store;
 
+import io.capstan.client.saga.SagaAction;
 import io.capstan.client.saga.SagaDefinition;
 import io.capstan.client.saga.SagaStep;
 import io.capstan.client.saga.SagaValue;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// What never changes in a saga. It is stored with all compensations before the first step runs.
 ///
@@ -21,6 +24,17 @@ public record SagaPlan(
                 + HexFormat.of().toHexDigits(instance)
                 + "."
                 + step(step).name();
+    }
+
+    /// The names of those that its actions use.
+    public List<String> databases() {
+        return definition.steps().stream()
+                .flatMap(step ->
+                        step.action() instanceof SagaAction.Sql sql
+                                ? Stream.of(sql.database())
+                                : Stream.<String>empty())
+                .distinct()
+                .toList();
     }
 
     public int bytes() {

@@ -26,6 +26,11 @@ public interface Users {
     /// For decisions that are no denials, such as which tables to list. None for a dropped user.
     Permissions permissions(User user);
 
+    /// Also if a later user has its name.
+    default boolean isDropped(User user) {
+        return false;
+    }
+
     Roles roles();
 
     /// Changes users and roles as `user`, who needs the right to. It is audited.

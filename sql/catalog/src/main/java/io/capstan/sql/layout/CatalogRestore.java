@@ -85,11 +85,21 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
             present.rows(prefix).keySet().forEach(key -> write(key, null));
             saved.rows(prefix).forEach(this::write);
         }
+        restoreIdentity(saved.row(DatabaseIdentity.KEY));
         keepLarger(StorageKeys.NEXT_ID, saved);
         keepLarger(StorageKeys.TRANSACTION_NUMBER, saved);
         write(StorageKeys.CATALOG_VERSION, Bytes.ofLong(version()));
         write(StoredCatalog.RESTORE_MARK, null);
         if (present.row(StoredCatalog.WRITE_LEASE) != null) write(StoredCatalog.WRITE_LEASE, null);
+    }
+
+    /// That of another name counts once the copy is renamed to take the original's place.
+    private void restoreIdentity(@Nullable Bytes saved) {
+        if (saved == null) return;
+        if (present.row(DatabaseIdentity.KEY) == null
+                || KeyspaceNames.databaseOf(present.keyspace())
+                        .flatMap(name -> DatabaseIdentity.in(saved, name))
+                        .isPresent()) write(DatabaseIdentity.KEY, saved);
     }
 
     private void keepLarger(Bytes counter, StoredCatalog saved) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
@@ -21,6 +22,8 @@ public record AccessGain(Kind kind, int number, String name) {
         UNPROTECTED,
         /// Other grants by name may cover it now.
         RENAMED,
+        /// It has got a parent.
+        ATTACHED,
         /// It has left the schema `number`.
         MOVED
     }
@@ -41,6 +44,7 @@ public record AccessGain(Kind kind, int number, String name) {
         return PROPERTY.entries(catalog, objectOid).stream()
                 .filter(entry -> !existed.test(entry.oid()))
                 .flatMap(AccessGain::in)
+                .flatMap(gain -> gain.underAllNames(RoleRename.since(catalog, existed)))
                 .toList();
     }
 
@@ -56,13 +60,23 @@ public record AccessGain(Kind kind, int number, String name) {
                 return gains; // It needed no grant.
         } else if (old instanceof RelationDefinition was && now instanceof RelationDefinition is) {
             if (!was.name().equals(is.name())) gains.add(of(Kind.RENAMED));
+            if (was instanceof TableDefinition alone
+                    && is instanceof TableDefinition child
+                    && !alone.traits().parentOids().containsAll(child.traits().parentOids()))
+                gains.add(of(Kind.ATTACHED));
             if (was.schemaOid() != is.schemaOid())
                 gains.add(new AccessGain(Kind.MOVED, was.schemaOid(), ""));
             if (RowSecurity.of(before, oid).isEnabled() && !RowSecurity.of(after, oid).isEnabled())
                 gains.add(of(Kind.UNPROTECTED));
         } else return gains;
         Set<AccessGain> granted = grants(after, oid);
-        granted.removeAll(grants(before, oid));
+        Stream<AccessGain> had = grants(before, oid).stream();
+        for (RoleRename rename : RoleRename.since(after, entry -> before.entry(entry).isPresent()))
+            had =
+                    had.filter(gain -> !gain.name.equals(rename.to()))
+                            .map(gain ->
+                                    gain.name.equals(rename.from()) ? gain.to(rename.to()) : gain);
+        had.forEach(granted::remove);
         gains.addAll(granted);
         return gains;
     }
@@ -71,11 +85,15 @@ public record AccessGain(Kind kind, int number, String name) {
     public static SqlCatalog recorded(
             SqlCatalog catalog, int objectOid, List<AccessGain> gains, int entryOid) {
         Set<AccessGain> held = grants(catalog, objectOid);
+        List<RoleRename> renames = RoleRename.since(catalog, _ -> false);
         for (ObjectComment old : PROPERTY.entries(catalog, objectOid))
             if (in(old).allMatch(
                             gain ->
-                                    gains.contains(gain)
-                                            || (gain.kind == Kind.GRANTED && !held.contains(gain))))
+                                    gain.underAllNames(renames)
+                                            .allMatch(each ->
+                                                    gains.contains(each)
+                                                            || (each.kind == Kind.GRANTED
+                                                                    && !held.contains(each)))))
                 catalog = catalog.without(old.oid());
         return catalog.with(
                 PROPERTY.entry(
@@ -84,6 +102,17 @@ public record AccessGain(Kind kind, int number, String name) {
                         gains.stream()
                                 .map(gain -> gain.kind + " " + gain.number + " " + gain.name)
                                 .toList()));
+    }
+
+    private AccessGain to(String role) {
+        return new AccessGain(kind, number, role);
+    }
+
+    /// With every name that its role may have got since.
+    private Stream<AccessGain> underAllNames(List<RoleRename> renames) {
+        Set<String> names = new TreeSet<>(List.of(name));
+        for (RoleRename rename : renames) if (names.contains(rename.from())) names.add(rename.to());
+        return names.stream().map(this::to);
     }
 
     private static Stream<AccessGain> in(ObjectComment entry) {

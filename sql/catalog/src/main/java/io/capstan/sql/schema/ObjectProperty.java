@@ -39,6 +39,9 @@ public enum ObjectProperty {
     /// parent of its [AccessList].
     BUILT_IN_FUNCTION(71),
 
+    /// Under the oid 0: one [RoleRename].
+    ROLE_RENAME(72),
+
     /// The oids of the foreign keys, from or to the table, that writes to it do not enforce.
     DISABLED_FOREIGN_KEYS(2);
 

@@ -12,6 +12,7 @@ import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -63,10 +64,23 @@ public record PastRights(Roles roles, HybridTime time, IntPredicate existed) {
 
     public boolean mayFollow(Rights today, int tableOid) {
         return allow(
-                today,
-                today.catalog().table(tableOid),
-                false,
-                kept -> new FeedRights(kept).maySelect(tableOid));
+                        today,
+                        today.catalog().table(tableOid),
+                        false,
+                        kept -> new FeedRights(kept).maySelect(tableOid))
+                || mayFollowParent(today, tableOid);
+    }
+
+    /// Whether a parent has shown the table's whole rows ever since.
+    boolean mayFollowParent(Rights today, int oid) {
+        SqlCatalog catalog = today.catalog();
+        return catalog.entry(oid).orElse(null) instanceof TableDefinition table
+                && !AccessGain.since(catalog, oid, existed)
+                        .contains(AccessGain.of(AccessGain.Kind.ATTACHED))
+                && table.traits().parentOids().stream()
+                        .anyMatch(parent ->
+                                catalog.table(parent).columns().size() == table.columns().size()
+                                        && mayFollow(today, parent));
     }
 
     /// `appliesPolicies`: whether it is enough that today's policies filter the old rows.
@@ -92,7 +106,7 @@ public record PastRights(Roles roles, HybridTime time, IntPredicate existed) {
 
     private boolean hasOpened(AccessGain gain, Rights kept) {
         return switch (gain.kind()) {
-            case GRANTED, RENAMED -> false;
+            case GRANTED, RENAMED, ATTACHED -> false;
             case UNPROTECTED -> !kept.who().bypassesRowSecurity();
             case MOVED ->
                     kept.catalog()

@@ -2,6 +2,7 @@ package io.capstan.sql.access;
 
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.RoleTimes;
 import io.capstan.core.access.Roles;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -72,6 +73,7 @@ final class RoleDifference {
     private void setAttributes(String role, Map<String, String> from, Map<String, String> to) {
         Stream.concat(from.keySet().stream(), to.keySet().stream())
                 .distinct()
+                .filter(name -> !RoleTimes.isTime(name))
                 .filter(name -> !Objects.equals(from.get(name), to.get(name)))
                 .forEach(name ->
                         changes.add(

@@ -241,6 +241,7 @@ public final class SessionAccess {
 
     /// Forgets all that followed from the database's owner, which is no part of the catalog.
     public void beginStatement() {
+        roles.requireUser();
         rightsOfExecutable = null;
         if (databaseAccess != null) usablePath = null;
         databaseAccess = null;
@@ -273,6 +274,7 @@ public final class SessionAccess {
             for (Need need : needs) {
                 Identity who = identityIn(need.viewOid());
                 if (!who.isSuperuser()) require(need, who);
+                if (!isSuperuser()) requirePast(need);
             }
             return true;
         } catch (SqlException refusal) {

@@ -40,6 +40,10 @@ public final class SessionRoles {
     private LongSupplier lastSavepoint = () -> 0;
     private @Nullable Database database;
     private @Nullable Roles base;
+
+    /// The last roles in which the session has found its user.
+    private @Nullable Roles withUser;
+
     private @Nullable RoleGraph graph;
 
     public SessionRoles(Optional<AccessPolicy> policy, StoredRoles stored, String login) {
@@ -49,6 +53,7 @@ public final class SessionRoles {
         loginCreated =
                 policy.map(secure -> RoleTimes.created(secure.roles(), login))
                         .orElse(HybridTime.ZERO);
+        withUser = policy.map(AccessPolicy::roles).filter(this::hasUser).orElse(null);
     }
 
     /// Call it first. `keyspaces` are all that exist.
@@ -78,6 +83,23 @@ public final class SessionRoles {
         return policy == null
                 || (graph().canLogIn(login)
                         && RoleTimes.created(graph().roles(), login).equals(loginCreated));
+    }
+
+    /// Ends the session of a dropped user, so that its pool does not keep it.
+    void requireUser() {
+        if (policy == null || withUser == null) return;
+        Roles now = policy.roles();
+        if (!now.equals(withUser) && !hasUser(now))
+            throw SqlErrors.of(
+                    SqlState.ADMIN_SHUTDOWN,
+                    "terminating connection because role \"%s\" was dropped or renamed",
+                    login);
+        withUser = now;
+    }
+
+    private boolean hasUser(Roles roles) {
+        return roles.find(login).isPresent()
+                && RoleTimes.created(roles, login).equals(loginCreated);
     }
 
     /// The name by which the session knows the first superuser.
@@ -195,11 +217,15 @@ public final class SessionRoles {
         return policy == null
                 ? RoleCommit.inRow(changes, stored, transaction)
                 : RoleCommit.inCluster(
-                        changes,
-                        RoleDifference.between(after, Objects.requireNonNull(base)),
-                        policy,
-                        transaction,
-                        sessionToken);
+                        changes, undo(changes, after), policy, transaction, sessionToken);
+    }
+
+    private List<RoleChange> undo(List<RoleChange> changes, Roles after) {
+        Roles before = Objects.requireNonNull(base);
+        List<RoleChange> undo = new ArrayList<>(RoleDifference.between(after, before));
+        if (database().store().allows(Feature.RIGHTS_HISTORY))
+            undo.addAll(RoleTimes.restoring(before, after, changes));
+        return undo;
     }
 
     static Roles edited(Roles roles, List<RoleChange> changes) {

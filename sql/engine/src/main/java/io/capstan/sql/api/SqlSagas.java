@@ -9,14 +9,19 @@ import java.util.function.Consumer;
 /// wait, and throw a `SqlException` or a `KvException`.
 public interface SqlSagas {
     /// `definition` is the text of a saga's file, whose steps use `database` unless they name
-    /// another. `input` is a JSON object. Unless it `isScoped`, the id is one of the whole cluster.
+    /// another. `input` is a JSON object.
     record Start(
             String owner,
             String database,
             String id,
             String definition,
             String input,
-            boolean isScoped) {}
+            Scope scope) {}
+
+    /// Where an id is unique. An empty part stands for all databases, or for all owners.
+    record Scope(String databaseId, String owner) {
+        public static final Scope CLUSTER = new Scope("", "");
+    }
 
     /// `steps` is a JSON array.
     record Saga(
@@ -36,8 +41,8 @@ public interface SqlSagas {
     Runnable start(Start saga, KvTransaction transaction, boolean plansSql);
 
     /// Each owner in the database can have one. A saga that SQL has not started comes last.
-    List<Saga> find(String database, String id);
+    List<Saga> find(String databaseId, String id);
 
     /// Newest first, and without the results of steps. Without an `owner`, those of all.
-    void list(String database, Optional<String> owner, Consumer<Saga> each);
+    void list(String databaseId, Optional<String> owner, Consumer<Saga> each);
 }

@@ -1,6 +1,7 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.core.access.Privilege;
+import io.capstan.core.format.Feature;
 import io.capstan.sql.access.Acls;
 import io.capstan.sql.access.EditRules;
 import io.capstan.sql.access.LargeObjectRights;
@@ -16,6 +17,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.RoleRename;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -288,6 +290,8 @@ record Owners(SchemaEdit edit) {
     private void renameRole(String role, String newName) {
         largeObjects().renameRole(role, newName);
         edit.rules().allowAll();
+        if (edit.database().store().allows(Feature.RIGHTS_HISTORY))
+            edit.put(RoleRename.newEntry(edit.catalog(), edit.newId(), role, newName));
         for (SchemaObject object : edit.catalog().objects()) {
             SchemaObject renamed = RoleMentions.renamed(object, role, newName);
             if (!renamed.equals(object)) edit.put(renamed);

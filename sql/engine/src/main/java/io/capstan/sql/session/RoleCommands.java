@@ -1,6 +1,8 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.RoleTimes;
+import io.capstan.core.format.Feature;
 import io.capstan.sql.access.RoleDefinitions;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.RoleMentions;
@@ -116,6 +118,8 @@ record RoleCommands(SessionContext context) {
             throw SqlException.unsupported("renaming a role that other databases name")
                     .withDetail(String.join("\n", elsewhere));
         definitions().rename(role, newName);
+        if (context.database().store().allows(Feature.RIGHTS_HISTORY))
+            access().roles().add(List.of(RoleTimes.renaming(role, newName)));
         var _ =
                 DdlStatements.run(
                         new AccessDdl.RenameRole(role, newName),

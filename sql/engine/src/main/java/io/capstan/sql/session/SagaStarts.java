@@ -10,10 +10,12 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.table.transaction.StoredIdentity;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The sagas that a transaction has started with `capstan_start_saga`. They are among its writes,
 /// so they exist exactly if it commits.
@@ -25,6 +27,8 @@ final class SagaStarts {
 
     /// The owner and definition of the last saga. A trigger repeats them for each row.
     private List<String> planned = List.of();
+
+    private @Nullable String databaseId;
 
     /// A strict function would start nothing for a NULL, and let the transaction commit.
     static void register(FunctionRegistry registry) {
@@ -51,6 +55,10 @@ final class SagaStarts {
         context.requireUnrestricted("start a saga");
         requireLogin(context.access());
         context.database().store().require(Feature.SAGAS, "a saga");
+        SqlSagas sagas =
+                SessionFunctions.values(call)
+                        .sagas()
+                        .orElseThrow(() -> SqlException.unsupported("a saga without a cluster"));
         var saga =
                 new SqlSagas.Start(
                         context.access().identity().role(),
@@ -58,20 +66,26 @@ final class SagaStarts {
                         id,
                         call.text(1),
                         call.has(2) ? call.formatted(2) : "{}",
-                        context.database().store().allows(Feature.SAGA_SCOPES));
+                        scope(context));
         List<String> wanted = List.of(saga.owner(), saga.definition());
         afterCommit.put(
                 id,
-                SessionFunctions.values(call)
-                        .sagas()
-                        .orElseThrow(() -> SqlException.unsupported("a saga without a cluster"))
-                        .start(
-                                saga,
-                                context.transaction().storeForOtherWrites(),
-                                !wanted.equals(planned)));
+                sagas.start(
+                        saga,
+                        context.transaction().storeForOtherWrites(),
+                        !wanted.equals(planned)));
         planned = wanted;
         context.access().audit("start saga " + id);
         return id;
+    }
+
+    /// Under the earlier rules, a retry as another user must not start a second saga.
+    private SqlSagas.Scope scope(SessionContext context) {
+        if (!context.database().store().allows(Feature.SAGA_SCOPES)) return SqlSagas.Scope.CLUSTER;
+        if (databaseId == null) databaseId = new StoredIdentity(context.database()).findOrCreate();
+        return new SqlSagas.Scope(
+                databaseId,
+                context.access().hasEarlierRules() ? "" : context.access().identity().role());
     }
 
     /// Its steps would have no rights.
@@ -87,6 +101,7 @@ final class SagaStarts {
     void endTransaction(boolean committed) {
         if (committed) afterCommit.values().forEach(Runnable::run);
         afterCommit.clear();
+        databaseId = null;
         planned = List.of();
     }
 }

@@ -50,6 +50,7 @@ import io.capstan.sql.table.PolicyNamespace;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.table.transaction.LargeObjects;
+import io.capstan.sql.table.transaction.StoredIdentity;
 import io.capstan.sql.table.write.DomainConstraints;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextStyle;
@@ -270,6 +271,11 @@ final class SessionValues
     @Override
     public String database() {
         return request.database();
+    }
+
+    @Override
+    public String databaseId() {
+        return new StoredIdentity(context.database()).find().orElse("");
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +71,7 @@ final class TodaysRights {
 
     @Nullable PastAccess pastOf(Relation relation) {
         SqlTransaction own = context.state().started();
-        SqlTransaction past = relation instanceof StoredTable table ? table.pastIn(own) : null;
+        SqlTransaction past = CatalogNamespace.pastOf(relation, own);
         if (past == null) return null;
         context.deadline().requireThread();
         return new PastAccess(context.access(), past, past.equals(own) && !hasChosenTime());
@@ -88,6 +87,8 @@ final class TodaysRights {
     }
 
     <T extends @Nullable Object> T call(int oid, boolean byPolicy, Supplier<T> routine) {
+        if (!byPolicy && context.transaction().readsThePast() && !hasChosenTime())
+            new PastAccess(context.access(), context.transaction(), true).requireExecute(oid);
         if (isInRoutine || !hasChosenTime() || (!byPolicy && runsInThePast(oid)))
             return routine.get();
         isInRoutine = true;

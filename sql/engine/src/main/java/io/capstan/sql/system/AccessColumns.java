@@ -1,5 +1,6 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.access.Acls;
 import io.capstan.sql.access.BuiltInFunctions;
 import io.capstan.sql.access.Rights;
 import io.capstan.sql.access.RoleGraph;
@@ -7,6 +8,7 @@ import io.capstan.sql.access.Securable;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.AclItem;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RowSecurity;
@@ -15,6 +17,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.syntax.PrivilegeClass;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.RowTypes;
 import java.util.List;
@@ -79,8 +82,15 @@ record AccessColumns(CatalogObjects objects, List<Column> columns, List<@Nullabl
         if (!BuiltInFunctions.haveEntries(catalog())) return;
         for (@Nullable Object[] row : rows)
             FunctionInfo.entry(objects, number(row, at("oid")))
-                    .ifPresent(entry ->
-                            row[at("proacl")] = acl(AccessList.of(catalog(), entry.oid(), 0)));
+                    .map(entry -> AccessList.of(catalog(), entry.oid(), 0))
+                    .filter(list -> !isDefaultOfFunction(list))
+                    .ifPresent(list -> row[at("proacl")] = acl(list));
+    }
+
+    private static boolean isDefaultOfFunction(AccessList list) {
+        List<AclItem> initial = Acls.initial(PrivilegeClass.FUNCTION, Securable.ownerIn(list));
+        List<AclItem> items = list.items();
+        return items == null || (items.size() == initial.size() && items.containsAll(initial));
     }
 
     private void fillClasses() {

@@ -1,12 +1,15 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.access.BuiltInFunctions;
 import io.capstan.sql.function.DeclaredType;
+import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.schema.Aggregation;
 import io.capstan.sql.schema.FunctionReference;
 import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,25 @@ final class AggregateTables {
     private AggregateTables() {}
 
     static Stream<AddedRows.Row> pgAggregate(CatalogObjects objects) {
+        return Stream.concat(builtIns(objects), ofUsers(objects));
+    }
+
+    /// pg_dump looks up each built-in aggregate that has privileges, and dumps only these.
+    private static Stream<AddedRows.Row> builtIns(CatalogObjects objects) {
+        if (!BuiltInFunctions.haveEntries(objects.catalog())) return Stream.empty();
+        return FunctionInfo.all(objects)
+                .filter(each ->
+                        each.kind() == FunctionKind.AGGREGATE
+                                && FunctionInfo.entry(objects, each.oid()).isPresent())
+                .map(each ->
+                        pgAggregate(
+                                objects,
+                                each.oid(),
+                                new Aggregation(
+                                        new TreeMap<>(), new TreeMap<>(), new TreeMap<>())));
+    }
+
+    private static Stream<AddedRows.Row> ofUsers(CatalogObjects objects) {
         return objects.catalog().objects(RoutineDefinition.class).stream()
                 .flatMap(routine ->
                         Stream.ofNullable(routine.body().aggregation())

@@ -53,8 +53,7 @@ final class SagaView {
     private static Optional<RecordValue> one(Arguments call) {
         SystemSession session = CatalogObjects.of(call.context()).session();
         return session.sagas().stream()
-                .flatMap(sagas ->
-                        sagas.find(session.access().rights().database(), call.text(0)).stream())
+                .flatMap(sagas -> sagas.find(session.databaseId(), call.text(0)).stream())
                 .filter(saga -> onlyOwner(session).map(saga.owner()::equals).orElse(true))
                 .min(
                         Comparator.comparing(
@@ -78,7 +77,7 @@ final class SagaView {
         List<Saga> sagas = new ArrayList<>();
         long[] bytes = {0};
         source.list(
-                session.access().rights().database(),
+                session.databaseId(),
                 onlyOwner(session),
                 saga -> {
                     session.checkInterrupt();

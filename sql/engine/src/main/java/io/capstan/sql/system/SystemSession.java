@@ -116,6 +116,9 @@ public interface SystemSession extends TypeContext {
 
     String database();
 
+    /// What its sagas know the database by; empty before the first one.
+    String databaseId();
+
     KvDatabase store();
 
     LargeObjects largeObjects();

@@ -142,6 +142,15 @@ public final class CatalogNamespace implements Namespace {
         return builtInFunctions;
     }
 
+    /// The transaction through which a relation shows earlier rows, if any. `own` is the session's.
+    public static @Nullable SqlTransaction pastOf(Relation relation, @Nullable SqlTransaction own) {
+        if (relation instanceof StoredTable table) return table.pastIn(own);
+        if (!(relation instanceof View view)) return null;
+        if (view.origin() instanceof CatalogNamespace names)
+            return names.isOfPresent ? null : names.past;
+        return own != null && own.readsThePast() ? own : null;
+    }
+
     public CatalogNamespace readThrough(SqlTransaction earlier) {
         CatalogNamespace names = with(earlier.catalog());
         names.past = earlier;
@@ -492,7 +501,12 @@ public final class CatalogNamespace implements Namespace {
                                                 column.number() > lastVisibleColumn))
                                 .toList();
                 yield new View(
-                        schema, view.name(), view.oid(), columns, Parser.parseQuery(view.sql()));
+                        schema,
+                        view.name(),
+                        view.oid(),
+                        columns,
+                        Parser.parseQuery(view.sql()),
+                        past == null ? null : this);
             }
         };
     }

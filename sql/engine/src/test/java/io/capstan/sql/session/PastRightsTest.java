@@ -101,6 +101,62 @@ class PastRightsTest {
         assertThat(db.rows(use)).containsExactly("old");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    select (v) on r | select v from r
+                    select on above | select v from above
+                    execute on function f | select f()
+                    """)
+    void aLaterGrantOnAViewOrDefinerOpensNoPast(String grant, String query) {
+        db.execute(
+                "create view r as table s.t; create view above as table r; create function f() returns text security definer language sql as 'table s.t'; revoke all on function f from public");
+        String then = time();
+        String begin = "begin isolation level repeatable read";
+        String earlier = importOf(db.connect(), begin).replace("; table r", ";" + query);
+        db.execute("grant " + grant + " to ann");
+        assertThat(asAnn(earlier)).isEqualTo("42501");
+        assertThat(asAnn(importOf(db.connect(), begin).replace("; table r", ";" + query)))
+                .isEqualTo("SELECT 1");
+        if (!query.contains("from")) return;
+        db.execute("alter database capstan set capstan.earlier_rules = on");
+        assertThat(asAnn(query + then)).isEqualTo("42501");
+        assertThat(asAnn("begin" + then + ";" + query)).isEqualTo("42501");
+        assertThat(asAnn(query + time())).isEqualTo("SELECT 1");
+    }
+
+    @Test
+    void aParentOpensThePastOfAPartitionOnlyWhileItIsOne() {
+        db.execute(
+                "create table p (id int) partition by list (id); create table p1 partition of p for values in (1); create table p2 (id int); grant select on p to ann");
+        String then = time();
+        db.execute(
+                "alter table p attach partition p2 for values in (2); grant select on p1, p2 to ann");
+        assertThat(asAnn("select from p1" + then)).isEqualTo("SELECT 0");
+        assertThat(asAnn("select from p2" + then)).isEqualTo("42501");
+        db.execute("alter table p detach partition p1");
+        assertThat(asAnn("select from p" + then)).isEqualTo("SELECT 0");
+        db.execute("revoke all on p1 from ann");
+        assertThat(asAnn("select from p" + then)).isEqualTo("42501");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"staff to ann, select on s.t to staff", "select on s.t to staff, staff to ann"})
+    void aRenamedRoleHasTheSamePast(String first, String second) {
+        db.execute(
+                "revoke connect on database capstan from public; grant connect on database capstan to staff; grant "
+                        + first);
+        String earlier = time();
+        db.execute("grant " + second);
+        String later = time();
+        db.execute("alter role staff rename to crew; alter role crew rename to team");
+        db.execute("create role bob; grant select on s.t to bob");
+        assertThat(asAnn("select from s.t" + earlier)).isEqualTo("42501");
+        assertThat(asAnn("select from s.t" + later)).isEqualTo("SELECT 1");
+    }
+
     private static String importOf(TestDatabase exporter, String begin) {
         return "begin isolation level repeatable read; set transaction snapshot '"
                 + exporter.rows(begin + "; select pg_export_snapshot()").getFirst()

@@ -278,4 +278,14 @@ class WhoseRightsTest {
         ann.execute("create table own (a int, b int)");
         assertThat(ann.outcome("create statistics " + rest)).isEqualTo("42501");
     }
+
+    @Test
+    void aDumpFindsABuiltInAggregateThatHasPrivileges() {
+        String dumped =
+                "select aggkind from pg_proc p left join pg_aggregate on aggfnoid = p.oid where proname = 'sum' and proacl is not null";
+        root.execute("revoke execute on function sum(int) from public");
+        assertThat(root.rows(dumped)).containsExactly("n");
+        root.execute("grant execute on function sum(int) to public");
+        assertThat(root.rows(dumped)).isEmpty();
+    }
 }

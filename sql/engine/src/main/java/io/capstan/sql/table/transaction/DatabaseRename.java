@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.CatalogRestore;
+import io.capstan.sql.layout.DatabaseIdentity;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
@@ -99,6 +100,13 @@ public final class DatabaseRename {
                                 StorageKeys.garbage(id),
                                 Bytes.utf8(newMain + KeyspaceNames.suffix(keyspace))));
         transaction.delete(main, StorageKeys.CLEANER_EPOCH);
+        DatabaseIdentity.in(
+                        transaction.lock(
+                                main, DatabaseIdentity.KEY, KvTransaction.LockMode.EXCLUSIVE),
+                        stored.pendingName().orElse(database.name()))
+                .ifPresent(id ->
+                        transaction.put(
+                                main, DatabaseIdentity.KEY, new DatabaseIdentity(id, name).row()));
         transaction.put(main, StoredCatalog.NAME, StoredCatalog.nameRow(name));
         transaction.put(main, StorageKeys.CATALOG_VERSION, Bytes.ofLong(version));
     }

@@ -3,6 +3,7 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.CatalogRestore;
+import io.capstan.sql.layout.DatabaseIdentity;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
@@ -63,7 +64,9 @@ public final class DatabaseTemplate implements AutoCloseable {
         // As in PostgreSQL, the settings and privileges of the database itself stay behind.
         ownRows.keySet()
                 .removeIf(key ->
-                        key.equals(StorageKeys.SETTINGS) || key.startsWith(StorageKeys.GARBAGE));
+                        key.equals(StorageKeys.SETTINGS)
+                                || key.equals(DatabaseIdentity.KEY)
+                                || key.startsWith(StorageKeys.GARBAGE));
         String main = KeyspaceNames.ofDatabase(name);
         draft.runSeparately(separate -> {
             new CatalogRestore(

@@ -3,7 +3,8 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Roles;
 import io.capstan.core.wire.RoleCodec;
-import io.capstan.sql.error.SqlErrors;
+import io.capstan.kernel.roles.RoleLimits;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.store.Keyspace;
@@ -21,9 +22,6 @@ import java.util.function.UnaryOperator;
 /// One instance serves all sessions of a node, and remembers the row for a second.
 public final class StoredRoles {
     private static final long MAX_AGE_MICROS = 1_000_000;
-
-    /// Beyond this size of the row, a change fails with 53400.
-    private static final int MAX_BYTES = 512 << 10;
 
     private static final StoredSettings PLACE = new StoredSettings(null);
     private static final Bytes KEY = StorageKeys.prefix(0).concat(Bytes.utf8("u"));
@@ -74,14 +72,12 @@ public final class StoredRoles {
         if (!PLACE.existsIn(store.keyspacesAtHand())) PLACE.create(store);
         KvTransaction transaction = session.storeForOtherWrites();
         Bytes old = transaction.lock(PLACE.keyspace(), KEY, KvTransaction.LockMode.EXCLUSIVE);
-        Bytes changed =
-                RoleCodec.encodeAll(edit.apply(RoleCodec.decodeAll(Optional.ofNullable(old))));
-        if (changed.length() > MAX_BYTES)
-            throw SqlErrors.of(
-                    SqlState.CONFIGURATION_LIMIT_EXCEEDED,
-                    "all roles together can have at most %s bytes",
-                    MAX_BYTES);
-        transaction.put(PLACE.keyspace(), KEY, changed);
+        Roles before = RoleCodec.decodeAll(Optional.ofNullable(old));
+        Roles after = edit.apply(before);
+        Optional<String> problem = RoleLimits.problem(before, after);
+        if (problem.isPresent())
+            throw new SqlException(SqlState.CONFIGURATION_LIMIT_EXCEEDED, problem.get());
+        transaction.put(PLACE.keyspace(), KEY, RoleCodec.encodeAll(after));
     }
 
     private Roles remember(Optional<Bytes> row, Database database) {
