@@ -87,7 +87,9 @@ final class CellDecisions {
                                 .anyMatch(each -> !each.context().isEmpty());
         Outcome.Refused refused = counts ? refusalOfIncrements(operation) : null;
         if (refused == null && write.isLate(state.now.hybrid().millis()))
-            refused = refusalOfLate(write, rowOf);
+            { Map<Bytes, Cells> read = new LinkedHashMap<>();
+Function<Bytes, Cells> cellsOf = key -> read.computeIfAbsent(key, rowOf.andThen(held -> held == null ? Cells.NONE : CellRows.cellsOf(held)));
+refused = refusalOfLate(write, cellsOf); write = withHiddenDeleted(write, cellsOf); }
         if (refused == null) refused = sizes.admit(write, rowOf);
         if (refused == null && !write.onlyAsks())
             return Optional.of(counts ? withTotals(write, operation.tag(), rowOf) : write);
@@ -95,16 +97,17 @@ final class CellDecisions {
         return Optional.empty();
     }
 
-    private static Outcome.@Nullable Refused refusalOfLate(
-            CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
-        Function<Bytes, Cells> cellsOf =
-                rowOf.andThen(held -> held == null ? Cells.NONE : CellRows.cellsOf(held));
-        Map<Bytes, Cells> heads = new LinkedHashMap<>();
+    private static CellWrite withHiddenDeleted(CellWrite write, Function<Bytes, Cells> cellsOf) {
+ Map<Bytes, Cells> rows = new LinkedHashMap<>(write.rows());
+ rows.replaceAll((key, cells) -> ForgottenDeletions.withHiddenDeleted(cells, cellsOf.apply(key), CellKeys.isHead(key) ? null : cellsOf.apply(CellKeys.headOf(key)).deletionOfRow(CellKeys.clusteringOf(key))));
+ return new CellWrite(rows, write.room()); }
+
+private static Outcome.@Nullable Refused refusalOfLate(CellWrite write, Function<Bytes, Cells> cellsOf) {
         for (Map.Entry<Bytes, Cells> row : write.rows().entrySet())
             if (ForgottenDeletions.mayHide(
                     row.getValue(),
                     cellsOf.apply(row.getKey()),
-                    heads.computeIfAbsent(CellKeys.headOf(row.getKey()), cellsOf)))
+                    cellsOf.apply(CellKeys.headOf(row.getKey()))))
                 return new Outcome.Refused(
                         ErrorCode.VALUE_FULL,
                         "the write is older than deletions in its collection or partition that were too many to keep; use a later timestamp, or lower the table's gc_grace_seconds");
