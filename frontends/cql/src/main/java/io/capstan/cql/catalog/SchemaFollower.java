@@ -111,6 +111,10 @@ public final class SchemaFollower {
         if (version != schema.version()) announce();
     }
 
+    List<Keyspace> storedKeyspaces() {
+        return encoded.keySet().stream().map(name -> schema.require(name.utf8())).toList();
+    }
+
     boolean distrustsIndexes() {
         return distrustsIndexes;
     }

@@ -34,7 +34,9 @@ final class TableGraces {
 
     /// Writes what differs from the newest schema, and then runs `lookAgain`.
     void correct(Runnable lookAgain) {
-        if (isWriting || !node.view().allows(Feature.DELETION_GRACE) || changes().isEmpty()) return;
+        if (isWriting || !node.view().allows(Feature.DELETION_GRACE)) return;
+        // Reading the schema would create its table, which stands in the way of a restore.
+        if (!follower.table.exists() || changes().isEmpty()) return;
         isWriting = true;
         follower.refresh()
                 .map(_ -> changes())
@@ -56,7 +58,7 @@ final class TableGraces {
     /// Indexes need none, because their rows are checked against the table.
     private List<Mutation> changes() {
         SortedMap<String, Long> wanted = new TreeMap<>();
-        for (Keyspace keyspace : follower.schema().keyspaces().values())
+        for (Keyspace keyspace : follower.storedKeyspaces())
             for (Table table : keyspace.tables().values())
                 wanted.put(
                         table.storage(),
