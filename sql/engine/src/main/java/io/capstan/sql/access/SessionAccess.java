@@ -163,6 +163,9 @@ public final class SessionAccess {
             notices.accept(Notice.of("the owner stays the same: " + undefined.getMessage()));
             return role;
         }
+        // Without logins, the usual owners of dumps are names of the first superuser.
+        if (roles().policy().isEmpty() && List.of("capstan", "postgres").contains(name.name()))
+            return Optional.of(RoleGraph.FIRST);
         throw undefined.withHint(
                 "Create the role first. To load a dump without its owners, use --no-owner.");
     }

@@ -80,7 +80,6 @@ class EarlierRulesTest {
             })
     void anOwnerMustExist(String start) {
         assertThat(db.outcome(start + "nobody")).isEqualTo("42704");
-        assertThat(db.outcome(start + "postgres")).isEqualTo("42704");
         db.execute("set check_function_bodies = false");
         assertThat(db.outcome(start + "dumper")).isEqualTo("42704");
     }
