@@ -41,7 +41,7 @@ final class Corrections {
                             "a commit fails after functions have written for rows that no cursor has fetched",
                             Corrections::hasVolatileRoutines),
                     new Correction(
-                            "a deferred key is checked before later deferred triggers; lo_get fails after its own statement's write",
+                            "a deferred key is checked before later deferred triggers",
                             Corrections::hasTables),
                     new Correction(
                             "a connection ends with 57P01 once another database takes its database's name",

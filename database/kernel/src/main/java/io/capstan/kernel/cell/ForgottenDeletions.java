@@ -1,6 +1,5 @@
 package io.capstan.kernel.cell;
 
-import org.jspecify.annotations.Nullable;
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.time.HybridTime;
@@ -8,6 +7,7 @@ import io.capstan.core.version.RowVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps the deletions that wait for a table's `gc_grace_seconds` from filling their row. Those of
 /// a collection's elements give way to one *mark* with their latest timestamp, and so do those of a
@@ -65,18 +65,31 @@ public final class ForgottenDeletions {
                         isMarked(head, Cell.ROW, cell) || isMarked(row, cell.column(), cell));
     }
 
-    /// The write, with a tombstone of the same timestamp for each value that a deleted element or range hides. Another
-/// replica may have forgotten that deletion already.
-public static Cells withHiddenDeleted(Cells written, Cells row, @Nullable Cell rangeDeletion) {
- return Cells.of(written.all().stream().map(cell -> isHidden(cell, row, rangeDeletion) ? Cell.tombstone(cell.column(), cell.element(), cell.timestamp()) : cell).toList()); }
+    /// The write, with a tombstone of the same timestamp for each value that a deleted element or
+    /// range hides. Another replica may have forgotten that deletion already.
+    public static Cells withHiddenDeleted(Cells written, Cells row, @Nullable Cell rangeDeletion) {
+        return Cells.of(
+                written.all().stream()
+                        .map(cell ->
+                                isHidden(cell, row, rangeDeletion)
+                                        ? Cell.tombstone(
+                                                cell.column(), cell.element(), cell.timestamp())
+                                        : cell)
+                        .toList());
+    }
 
-private static boolean isHidden(Cell cell, Cells row, @Nullable Cell rangeDeletion) {
- if (cell.kind() != Cell.Kind.VALUE || cell.timestamp() < 0) return false;
- if (rangeDeletion != null && cell.timestamp() <= rangeDeletion.timestamp()) return true;
- Cell held = row.find(cell.column(), cell.element());
- return held != null && pilesUp(held) && (held.kind() == Cell.Kind.TOMBSTONE ? held.timestamp() >= cell.timestamp() : held.expires() && held.timestamp() > cell.timestamp()); }
+    private static boolean isHidden(Cell cell, Cells row, @Nullable Cell rangeDeletion) {
+        if (cell.kind() != Cell.Kind.VALUE || cell.timestamp() < 0) return false;
+        if (rangeDeletion != null && cell.timestamp() <= rangeDeletion.timestamp()) return true;
+        Cell held = row.find(cell.column(), cell.element());
+        return held != null
+                && pilesUp(held)
+                && (held.kind() == Cell.Kind.TOMBSTONE
+                        ? held.timestamp() >= cell.timestamp()
+                        : held.expires() && held.timestamp() > cell.timestamp());
+    }
 
-private static boolean isMarked(Cells held, int column, Cell value) {
+    private static boolean isMarked(Cells held, int column, Cell value) {
         Cell mark = held.find(Cell.ROW, Bytes.ofLong(column));
         return mark != null && value.timestamp() <= mark.timestamp();
     }

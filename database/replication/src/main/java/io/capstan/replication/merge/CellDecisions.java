@@ -86,10 +86,17 @@ final class CellDecisions {
                         && operation.mutations().stream()
                                 .anyMatch(each -> !each.context().isEmpty());
         Outcome.Refused refused = counts ? refusalOfIncrements(operation) : null;
-        if (refused == null && write.isLate(state.now.hybrid().millis()))
-            { Map<Bytes, Cells> read = new LinkedHashMap<>();
-Function<Bytes, Cells> cellsOf = key -> read.computeIfAbsent(key, rowOf.andThen(held -> held == null ? Cells.NONE : CellRows.cellsOf(held)));
-refused = refusalOfLate(write, cellsOf); write = withHiddenDeleted(write, cellsOf); }
+        if (refused == null && write.isLate(state.now.hybrid().millis())) {
+            Map<Bytes, Cells> read = new LinkedHashMap<>();
+            Function<Bytes, Cells> cellsOf =
+                    key ->
+                            read.computeIfAbsent(
+                                    key,
+                                    rowOf.andThen(held ->
+                                            held == null ? Cells.NONE : CellRows.cellsOf(held)));
+            refused = refusalOfLate(write, cellsOf);
+            write = withHiddenDeleted(write, cellsOf);
+        }
         if (refused == null) refused = sizes.admit(write, rowOf);
         if (refused == null && !write.onlyAsks())
             return Optional.of(counts ? withTotals(write, operation.tag(), rowOf) : write);
@@ -98,11 +105,20 @@ refused = refusalOfLate(write, cellsOf); write = withHiddenDeleted(write, cellsO
     }
 
     private static CellWrite withHiddenDeleted(CellWrite write, Function<Bytes, Cells> cellsOf) {
- Map<Bytes, Cells> rows = new LinkedHashMap<>(write.rows());
- rows.replaceAll((key, cells) -> ForgottenDeletions.withHiddenDeleted(cells, cellsOf.apply(key), CellKeys.isHead(key) ? null : cellsOf.apply(CellKeys.headOf(key)).deletionOfRow(CellKeys.clusteringOf(key))));
- return new CellWrite(rows, write.room()); }
+        Map<Bytes, Cells> rows = new LinkedHashMap<>(write.rows());
+        rows.replaceAll((key, cells) ->
+                ForgottenDeletions.withHiddenDeleted(
+                        cells,
+                        cellsOf.apply(key),
+                        CellKeys.isHead(key)
+                                ? null
+                                : cellsOf.apply(CellKeys.headOf(key))
+                                        .deletionOfRow(CellKeys.clusteringOf(key))));
+        return new CellWrite(rows, write.room());
+    }
 
-private static Outcome.@Nullable Refused refusalOfLate(CellWrite write, Function<Bytes, Cells> cellsOf) {
+    private static Outcome.@Nullable Refused refusalOfLate(
+            CellWrite write, Function<Bytes, Cells> cellsOf) {
         for (Map.Entry<Bytes, Cells> row : write.rows().entrySet())
             if (ForgottenDeletions.mayHide(
                     row.getValue(),

@@ -109,9 +109,11 @@ record LargeObjectFunctions(Arguments call, SessionContext context, LargeObjects
     private Bytes get(long offset, int count) {
         LargeObject object = objects.get(call.int8(0));
         require(object, SqlPrivilege.SELECT);
-        context.view().requireUnchangedLargeObject(object.oid());
+
         if (count < 0) throw invalid("requested length cannot be negative");
-        return read(object, OptionalLong.empty(), requirePosition(offset), count);
+        return context.view()
+                .earlierBytes(objects, object, requirePosition(offset), count)
+                .orElseGet(() -> read(object, OptionalLong.empty(), offset, count));
     }
 
     private long open() {
@@ -171,13 +173,15 @@ record LargeObjectFunctions(Arguments call, SessionContext context, LargeObjects
     }
 
     private void write(LargeObject object, long position, Bytes data) {
-        context.view().changesLargeObject(object.oid());
+        context.view().beforeChange(objects, object, position, position + data.length());
         if (!data.isEmpty()) objects.write(object, position, data, context.newRowId());
     }
 
     private long truncate() {
-        context.view().changesLargeObject(descriptor().opened().oid());
-        objects.truncate(lockOpened(), requirePosition(call.int8(1)), context.newRowId());
+        LargeObject object = lockOpened();
+        long length = requirePosition(call.int8(1));
+        context.view().beforeChange(objects, object, length, Long.MAX_VALUE);
+        objects.truncate(object, length, context.newRowId());
         return 0;
     }
 

@@ -290,8 +290,9 @@ final class SessionValues
 
     @Override
     public Bytes contentOf(LargeObject object) {
-        context.view().requireUnchangedLargeObject(object.oid());
-        return largeObjects().read(object, 0, object.length());
+        return context.view()
+                .earlierBytes(largeObjects(), object, 0, Integer.MAX_VALUE)
+                .orElseGet(() -> largeObjects().read(object, 0, object.length()));
     }
 
     @Override

@@ -254,13 +254,10 @@ class LargeValuesTest {
     }
 
     @Test
-    void aStatementDoesNotReadTheBytesThatItHasWrittenToALargeObject() {
+    void aStatementCannotReadALargeObjectOfWhichItHasOverwrittenTooMuch() {
         var session = new TestDatabase();
-        session.execute("select lo_from_bytea(7, 'a')");
-        assertThat(session.outcome("select lo_put(7, 0, 'b'), lo_get(7)")).isEqualTo("0A000");
-        assertThat(
-                        session.outcome(
-                                "do $$ begin perform lo_put(7, 0, 'c'); assert lo_get(7) = 'c'; end $$"))
-                .isEqualTo("DO");
+        session.execute("select lo_from_bytea(7, repeat('a', 2000000)::bytea)");
+        assertThat(session.outcome("select lo_put(7, 0, repeat('b', 2000000)::bytea), lo_get(7)"))
+                .isEqualTo("0A000");
     }
 }

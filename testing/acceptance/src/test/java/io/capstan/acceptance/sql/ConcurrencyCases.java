@@ -114,7 +114,7 @@ abstract class ConcurrencyCases {
         run(one, "begin isolation level serializable; update t set v = 1");
         run(two, "truncate log");
         assertThat(outcome(one, "commit")).isEmpty();
-        run(one, "begin isolation level serializable; table log; update t set v = 2");
+        run(one, "begin; table log; update t set v = 2");
         assertThat(outcome(two, "set lock_timeout = 100; truncate log")).isEqualTo("55P03");
         assertThat(outcome(one, "commit")).isEmpty();
     }

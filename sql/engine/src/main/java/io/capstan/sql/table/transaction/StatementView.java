@@ -4,8 +4,8 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.error.SqlErrors;
-import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.TableDefinition;
@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -59,7 +60,7 @@ public final class StatementView {
     private @Nullable Map<Integer, Long> unreadBytes;
 
     private final Set<Integer> usedTableOids = new TreeSet<>();
-    private @Nullable Set<Long> changedLargeObjects;
+    private @Nullable OverwrittenBytes overwritten;
 
     /// For an outermost statement.
     public StatementView() {
@@ -171,19 +172,21 @@ public final class StatementView {
                 && (enclosing.isUsed(tableOid) || enclosing.isUsedAround(tableOid));
     }
 
-    public void changesLargeObject(long oid) {
-        if (changedLargeObjects == null) changedLargeObjects = new TreeSet<>();
-        changedLargeObjects.add(oid);
-        if (enclosing != null) enclosing.changesLargeObject(oid);
+    /// Call it before these bytes of a large object are overwritten or cut off.
+    public void beforeChange(LargeObjects objects, LargeObject now, long from, long until) {
+        if (overwritten == null) overwritten = new OverwrittenBytes();
+        overwritten.beforeChange(objects, now, from, until);
+        if (enclosing != null) enclosing.beforeChange(objects, now, from, until);
     }
 
-    /// The statement would have to see its earlier bytes, which nobody keeps.
-    public void requireUnchangedLargeObject(long oid) {
-        if (changedLargeObjects != null && changedLargeObjects.contains(oid))
-            throw SqlException.unsupported(
-                            "reading large object " + oid + " in the statement that has changed it")
-                    .withHint("Read it in a statement of its own.");
-        if (sharesView && enclosing != null) enclosing.requireUnchangedLargeObject(oid);
+    /// Those from before the statement; empty if it has not changed the object.
+    public Optional<Bytes> earlierBytes(
+            LargeObjects objects, LargeObject now, long offset, int count) {
+        if (sharesView && enclosing != null)
+            return enclosing.earlierBytes(objects, now, offset, count);
+        return overwritten == null
+                ? Optional.empty()
+                : overwritten.read(objects, now, offset, count);
     }
 
     /// The statement has read all its rows.

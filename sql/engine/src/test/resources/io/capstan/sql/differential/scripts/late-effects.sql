@@ -65,3 +65,11 @@ fetch all from c;
 fetch d;
 commit;
 select nextval('numbers');
+
+-- A statement reads a large object as it was at its start.
+begin;
+select lo_from_bytea(7, 'harbour');
+select lo_put(7, 0, 'H'), lo_put(7, 0, 'Ab'), lo_put(7, 5, 'longer'), lo_get(7), lo_get(7, 1, 5);
+select lo_truncate(lo_open(7, 131072), 2), lo_get(7), lo_get(7, 4, 2);
+do $$ begin perform lo_put(7, 0, 'c'); assert lo_get(7) = 'cb'; end $$;
+rollback;
