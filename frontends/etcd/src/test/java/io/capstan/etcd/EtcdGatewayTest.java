@@ -349,10 +349,10 @@ class EtcdGatewayTest {
             }
             assertThat(range("full/").kvs().stream().map(KeyValue::key))
                     .containsExactly(text("full/kept"));
+            call("Lease/LeaseRevoke", new Lease.Id(kept), Header.Only.class);
         } finally {
             setDisksFull(false);
         }
-        call("Lease/LeaseRevoke", new Lease.Id(kept), Header.Only.class);
     }
 
     private void setDisksFull(boolean isFull) {
