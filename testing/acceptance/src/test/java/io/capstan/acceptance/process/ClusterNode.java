@@ -1,5 +1,8 @@
 package io.capstan.acceptance.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.acceptance.Unchecked;
 import io.capstan.client.net.Address;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.verify.live.NodeProcess;
@@ -9,24 +12,28 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// A node of a [ProcessCluster]. It keeps its name, ports and data folder over restarts.
-public final class ClusterNode extends NodeProcess {
+public final class ClusterNode extends NodeProcess implements Commands {
     private static final int TIMEOUT_SECONDS = 60;
 
     private final ProcessCluster cluster;
     private final int number;
-    private final Address address;
+    private Address address;
+    private Release release = Release.CURRENT;
+    private List<String> jvmOptions = List.of();
+    private Optional<SmallDisk> disk = Optional.empty();
+    private volatile boolean isMember;
     private List<String> keptOptions = List.of();
 
     ClusterNode(ProcessCluster cluster, int number, Address address) {
@@ -46,7 +53,36 @@ public final class ClusterNode extends NodeProcess {
         return cluster.folder().resolve(name());
     }
 
-    ClusterNode keepOptions(String... options) {
+    public Address adminAddress() {
+        return new Address(address.host(), LocalPorts.adminOf(address.port()));
+    }
+
+    /// The address that the line `ready` gives for a port such as `sql` or `etcd`.
+    public Address addressOf(String port) {
+        Matcher field = Pattern.compile(" " + port + "=(\\S+)").matcher(readyLine());
+        assertThat(field.find()).as("%s has the port %s", name(), port).isTrue();
+        return Address.parse(field.group(1));
+    }
+
+    /// This and the next four methods take effect with the next start.
+    public void useAddress(Address other) {
+        address = other;
+    }
+
+    public void useRelease(Release other) {
+        release = other;
+    }
+
+    public void useJvmOptions(String... options) {
+        jvmOptions = List.of(options);
+    }
+
+    public SmallDisk useDisk(int mebibytes) {
+        disk = Optional.of(cluster.closeLater(new SmallDisk(data(), mebibytes)));
+        return disk.get();
+    }
+
+    public ClusterNode keepOptions(String... options) {
         keptOptions = List.of(options);
         return this;
     }
@@ -56,11 +92,47 @@ public final class ClusterNode extends NodeProcess {
         List<String> words =
                 new ArrayList<>(List.of("start", "--name", name(), "--listen", address()));
         words.addAll(keptOptions);
+        words.addAll(cluster.certificateOptions());
         words.addAll(List.of(options));
         if (!words.contains("--data")) words.addAll(List.of("--data", data().toString()));
         if (cluster.host(number).isPresent() && !words.contains("--certs")) words.add("--insecure");
-        launch(cluster.builder(number, words));
+        ProcessBuilder builder = cluster.builder(number, release, jvmOptions, words);
+        disk.ifPresent(its -> builder.command(its.enter(builder.command())));
+        launch(builder);
+        isMember = true;
         return this;
+    }
+
+    boolean isMember() {
+        return isMember;
+    }
+
+    /// Kills the node and deletes its data folder.
+    public void erase() {
+        kill();
+        isMember = false;
+        Folders.delete(data());
+    }
+
+    /// The log of all its starts.
+    public String wholeLog() {
+        return Unchecked.get(() -> Files.readString(cluster.folder().resolve(name() + ".log")));
+    }
+
+    /// A command whose requests all go through this node.
+    @Override
+    public Invocation command(String line, Object... more) {
+        return cluster.offline().command(line, more).with("--direct", "off").against(address());
+    }
+
+    /// Commands that only begin with this node.
+    public Commands asContact() {
+        return (line, more) -> cluster.offline().command(line, more).against(address());
+    }
+
+    /// The superuser's login to the database `capstan`.
+    public SqlLogin sql() {
+        return SqlLogin.to(cluster, new Address(address.host(), LocalPorts.sqlOf(address.port())));
     }
 
     /// Stops the node in order if it runs, starts it, and waits until it is ready.
@@ -89,29 +161,42 @@ public final class ClusterNode extends NodeProcess {
     /// Runs a statement on a new connection, and returns its rows with `|` between the columns. An
     /// error is an [AssertionError], so that `Retries.eventually` tries again.
     public List<String> sql(String text) {
-        try (Connection connection = connect();
-                Statement statement = connection.createStatement()) {
-            return statement.execute(text) ? lines(statement.getResultSet()) : List.of();
-        } catch (SQLException e) {
-            throw new AssertionError(name() + ": " + e.getSQLState() + " " + e.getMessage(), e);
+        try (SqlSession session = new SqlSession(this::connect)) {
+            return session.rows(text);
         }
     }
 
-    private static List<String> lines(ResultSet rows) throws SQLException {
-        List<String> lines = new ArrayList<>();
-        while (rows.next()) {
-            StringJoiner line = new StringJoiner("|");
-            for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++)
-                line.add(rows.getString(i));
-            lines.add(line.toString());
-        }
-        return lines;
+    /// The HTTP status of a page of the admin port.
+    public int statusOf(String path) {
+        String response = admin(path);
+        assertThat(response).startsWith("HTTP/");
+        return Integer.parseInt(response.split(" ", 3)[1]);
+    }
+
+    /// The sum of the metrics whose names and labels begin with this pattern; there must be one.
+    public long metric(String pattern) {
+        List<String> lines =
+                admin("/metrics")
+                        .lines()
+                        .filter(Pattern.compile("^" + pattern).asPredicate())
+                        .toList();
+        assertThat(lines).as(pattern).isNotEmpty();
+        return (long)
+                lines.stream()
+                        .mapToDouble(
+                                line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                        .sum();
+    }
+
+    private Socket newSocket() throws IOException {
+        if (cluster.certificates().isPresent())
+            return cluster.credentials("root").tls().jdk().getSocketFactory().createSocket();
+        return cluster.host(HostNetwork.CLIENTS).map(Host::newSocket).orElseGet(Socket::new);
     }
 
     /// The admin port's whole response for a path such as `/metrics`, from its status line on.
     public String admin(String path) {
-        try (Socket socket =
-                cluster.host(HostNetwork.CLIENTS).map(Host::newSocket).orElseGet(Socket::new)) {
+        try (Socket socket = newSocket()) {
             socket.connect(
                     new InetSocketAddress(address.host(), LocalPorts.adminOf(address.port())));
             socket.setSoTimeout(TIMEOUT_SECONDS * 1_000);

@@ -9,4 +9,9 @@ public record CommandResult(int exitCode, String out, String err) {
         assertThat(exitCode).as("the exit code after%n%s%s", out, err).isZero();
         return out;
     }
+
+    /// Both streams.
+    public String text() {
+        return out + err;
+    }
 }

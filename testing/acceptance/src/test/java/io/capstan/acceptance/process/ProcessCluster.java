@@ -3,10 +3,12 @@ package io.capstan.acceptance.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.OtherPrograms;
+import io.capstan.acceptance.Unchecked;
 import io.capstan.cli.Capstan;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Address;
+import io.capstan.client.net.security.Credentials;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.verify.live.NodeProcess;
 import io.capstan.verify.live.host.ChildProcesses;
@@ -18,12 +20,15 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,18 +44,31 @@ import org.junit.jupiter.api.Assumptions;
 /// assertThat(cluster.run("status").output()).contains("n1");
 /// ```
 public final class ProcessCluster implements AutoCloseable {
-    private static final int MAX_NODES = 9;
+    /// The password of all users who have no certificate.
+    public static final String PASSWORD = "secret-of-the-tests";
 
-    private final int loops;
+    private static final int MAX_NODES = 9;
+    private static final List<String> QUICK_JVM =
+            List.of(
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC",
+                    "-Xmx256m",
+                    "-Dcapstan.test.lendSmallPhases=true");
+    private static final String LAUNCHER_JVM =
+            "-XX:FreqInlineSize=50 -XX:InlineSmallCode=600 -Dio.netty.leakDetection.level=disabled";
+
     private final Path folder;
     private final List<Integer> ports = LocalPorts.free(MAX_NODES);
     private final Map<Integer, ClusterNode> nodes = new TreeMap<>();
     private final List<NodeProcess> processes = new ArrayList<>();
-    private final List<String> jvmOptions = new ArrayList<>();
+    private final List<String> jvmOptions = new ArrayList<>(QUICK_JVM);
+    private final Map<String, String> variables = new TreeMap<>();
+    private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
+    private Optional<Path> certificates = Optional.empty();
     private Optional<HostNetwork> network = Optional.empty();
 
     ProcessCluster(int loops) {
-        this.loops = loops;
+        setVariable("CAPSTAN_LOOPS", Integer.toString(loops));
         try {
             folder = TemporaryFolders.create("test");
         } catch (IOException e) {
@@ -94,6 +112,75 @@ public final class ProcessCluster implements AutoCloseable {
     /// For all processes that start later.
     public void addJvmOption(String option) {
         jvmOptions.add(option);
+    }
+
+    /// Sets an environment variable for all processes that start later.
+    public void setVariable(String name, String value) {
+        variables.put(name, value);
+    }
+
+    /// Gives the processes the compiler, heap and loops that they get from `./capstan`, and the
+    /// options in `CAPSTAN_JAVA_OPTS`. Call it first.
+    public void useLauncherSettings() {
+        String options = LAUNCHER_JVM + " " + System.getenv().getOrDefault("CAPSTAN_JAVA_OPTS", "");
+        variables.clear();
+        jvmOptions.clear();
+        jvmOptions.addAll(List.of(options.strip().split(" +")));
+    }
+
+    /// Makes all later nodes, [Commands] and [SqlLogin]s secure. Root and these users get
+    /// certificates.
+    public void useCertificates(String... users) {
+        Path certs = folder.resolve("certs");
+        Commands cert = offline().with("--certs", certs);
+        cert.succeeds("cert create-ca");
+        cert.succeeds("cert create-node 127.0.0.1");
+        cert.succeeds("cert create-client root");
+        for (String user : users) cert.succeeds("cert create-client", user);
+        Unchecked.run(() -> Files.writeString(passwordFile(), PASSWORD));
+        certificates = Optional.of(certs);
+    }
+
+    Optional<Path> certificates() {
+        return certificates;
+    }
+
+    List<String> certificateOptions() {
+        return certificates.map(certs -> List.of("--certs", certs.toString())).orElse(List.of());
+    }
+
+    public Path passwordFile() {
+        return folder.resolve("password");
+    }
+
+    /// The user's certificate, or else the password.
+    public Credentials credentials(String user) {
+        Path certs = certificates.orElseThrow();
+        return Files.exists(certs.resolve("client." + user + ".crt"))
+                ? Credentials.ofCertificate(certs, user)
+                : Credentials.ofPassword(certs, user, PASSWORD);
+    }
+
+    /// Commands that need no node.
+    public Commands offline() {
+        return (line, more) ->
+                new Invocation(this, Release.CURRENT, List.of(line.split(" "))).with(more);
+    }
+
+    /// Commands that are given the addresses of all [#members], dead or alive.
+    public Commands commands() {
+        return (line, more) -> offline().command(line, more).against(addresses(members().stream()));
+    }
+
+    /// The nodes that have been started, and not erased since.
+    public List<ClusterNode> members() {
+        return nodes().stream().filter(ClusterNode::isMember).toList();
+    }
+
+    /// Closes the resource with the cluster, after the nodes.
+    public <R extends AutoCloseable> R closeLater(R resource) {
+        resources.push(resource);
+        return resource;
     }
 
     /// The node `nNUMBER`, counted from 1, whether it runs or not.
@@ -160,40 +247,32 @@ public final class ProcessCluster implements AutoCloseable {
         return process;
     }
 
-    ProcessBuilder builder(int host, List<String> words) {
-        ProcessBuilder builder = command(words).directory(folder.toFile());
-        builder.environment().put("CAPSTAN_LOOPS", Integer.toString(loops));
-        builder.command().addAll(1, jvmOptions);
+    private ProcessBuilder builder(int host, List<String> words) {
+        return builder(host, Release.CURRENT, List.of(), words);
+    }
+
+    ProcessBuilder builder(
+            int host, Release release, List<String> ownJvmOptions, List<String> words) {
+        List<String> options = Stream.concat(jvmOptions.stream(), ownJvmOptions.stream()).toList();
+        ProcessBuilder builder = release.command(options, words).directory(folder.toFile());
+        builder.environment().putAll(variables);
         host(host).ifPresent(its -> builder.command(its.enter(builder.command())));
         return builder;
     }
 
     /// Runs `capstan` from this class path.
     public static ProcessBuilder command(List<String> words) {
-        ProcessBuilder builder =
-                new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Xmx256m",
-                        "-Dcapstan.shortLived=true",
-                        "-Dcapstan.test.lendSmallPhases=true",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Capstan.class.getName());
-        builder.command().addAll(words);
-        return builder;
+        return Release.CURRENT.command(QUICK_JVM, words);
     }
 
-    void printLogs() {
-        processes.forEach(process -> System.err.println(process.withLog("had loops=" + loops)));
+    public void printLogs() {
+        processes.forEach(process -> System.err.println(process.withLog("had " + variables)));
     }
 
     @Override
     public void close() {
         processes.forEach(NodeProcess::close);
+        resources.forEach(resource -> Unchecked.run(resource::close));
         network.ifPresent(HostNetwork::close);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
         TemporaryFolders.remove(folder, "the test", new Terminal(err, err, false));

@@ -127,6 +127,10 @@ public class NodeProcess implements AutoCloseable {
         return last;
     }
 
+    public long pid() {
+        return started().pid();
+    }
+
     public boolean isAlive() {
         return process != null && started().isAlive();
     }

@@ -10,9 +10,9 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 
 /// Posts JSON to one node over HTTP/1.1. The JDK's `HttpClient` never repeats a POST.
-final class JsonPosts implements AutoCloseable {
-    record Answer(int status, String body) {
-        boolean isOk() {
+public final class JsonPosts implements AutoCloseable {
+    public record Answer(int status, String body) {
+        public boolean isOk() {
             return status == HttpURLConnection.HTTP_OK;
         }
     }
@@ -26,13 +26,13 @@ final class JsonPosts implements AutoCloseable {
     private final Address node;
     private final Duration timeout;
 
-    JsonPosts(Address node, Duration timeout) {
+    public JsonPosts(Address node, Duration timeout) {
         this.node = node;
         this.timeout = timeout;
     }
 
     /// `json` has `'` in place of `"`. `headers`: names and values in turn.
-    Answer post(String path, String json, String... headers) {
+    public Answer post(String path, String json, String... headers) {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create("http://" + node + path))
                         .timeout(timeout)
