@@ -60,11 +60,7 @@ public final class Keyspace {
     private final GatewayNode node;
 
     private final List<Runnable> replacementListeners = new ArrayList<>();
-    private final Batcher reads = new Batcher(this, Step.READING_BATCH);
-    private final Batcher writes = new Batcher(this, Step.BATCH);
-
-    /// Admission lets a batch pass only if it has nothing else.
-    private final Batcher renewals = new Batcher(this, Step.BATCH);
+    private final StepBatches batches;
 
     private final LeaderCheck leaderCheck = new LeaderCheck(this);
     private final FirstEpoch firstEpoch;
@@ -79,6 +75,7 @@ public final class Keyspace {
 
     public Keyspace(GatewayNode node) {
         this.node = node;
+        batches = new StepBatches(this);
         firstEpoch = new FirstEpoch(node);
     }
 
@@ -210,12 +207,12 @@ public final class Keyspace {
             Call call, Step step, boolean isShort, Bytes request, Promise<Answer> result) {
         boolean isBatched =
                 isShort
-                        && request.length() <= Batcher.MAX_REQUEST_BYTES
+                        && request.length() <= StepBatches.MAX_REQUEST_BYTES
                         && call.user().equals(Users.ANYONE);
-        Batcher batcher = step == Step.RENEW ? renewals : step.writes() ? writes : reads;
+
         Promise<Answer> sent =
                 isBatched
-                        ? batcher.add(step, request)
+                        ? batches.add(step, request)
                         : run(node.cluster(call.user()), step, request);
         sent.whenDone(
                 answer -> {

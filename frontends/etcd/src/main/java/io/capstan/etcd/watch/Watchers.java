@@ -1,5 +1,6 @@
 package io.capstan.etcd.watch;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.keyspace.Answer;
@@ -8,6 +9,7 @@ import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.watch.Watcher.Phase;
 import io.capstan.kernel.memory.MemoryAccount;
+import io.capstan.serving.cluster.Follower;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,8 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// All watchers of this node. While there are any, it follows the history with one waiting query,
-/// and passes each revision to those that are in step.
+/// All watchers of this node. While there are any, it follows the history with one [Follower], and
+/// passes each revision to those that are in step.
 ///
 /// A watcher whose client does not read falls behind, and holds no memory. Later it catches up from
 /// the recent revisions that the node keeps, or reads the history for itself.
@@ -53,7 +55,7 @@ public final class Watchers {
     private final TreeMap<Long, Revision> recent = new TreeMap<>();
     private final Set<Watcher> awaitingTurn = new LinkedHashSet<>();
     private final Set<Runnable> awaitingRevision = new LinkedHashSet<>();
-    private @Nullable HistoryReader follower;
+    private @Nullable HistoryReader history;
     private long recentFrom;
     private long recentBytes;
     private int reading;
@@ -65,7 +67,7 @@ public final class Watchers {
 
     /// How far the node has followed the history.
     long revision() {
-        return follower == null ? keyspace.seenRevision() : follower.revision();
+        return history == null ? keyspace.seenRevision() : history.revision();
     }
 
     /// If so, watchers that are in step have not got all of [#revision] yet.
@@ -86,7 +88,7 @@ public final class Watchers {
     /// It gets nothing until it is resumed.
     void addBehind(Watcher watcher) {
         index.add(watcher);
-        if (follower == null) followAfter(Math.max(1, keyspace.seenRevision()));
+        if (history == null) followAfter(Math.max(1, keyspace.seenRevision()));
     }
 
     public void remove(Watcher watcher) {
@@ -94,7 +96,7 @@ public final class Watchers {
         watcher.phase = Phase.ENDED;
         index.remove(watcher);
         awaitingTurn.remove(watcher);
-        if (index.isEmpty()) follower = null;
+        if (index.isEmpty()) history = null;
         if (index.isEmpty()) forgetRecent();
     }
 
@@ -104,43 +106,69 @@ public final class Watchers {
     }
 
     private void followAfter(long revision) {
-        follower = new HistoryReader(revision + 1);
+        history = new HistoryReader(revision + 1);
         recentFrom = revision + 1;
         forgetRecent();
-        follow(follower);
+        new Follower(keyspace.node().loop(), new AllChanges(history)).followAfter(revision);
     }
 
-    private void follow(HistoryReader reader) {
-        if (!reader.equals(follower)) return;
-        keyspace.awaitChanges(new Answer.ChangesRequest(reader.next(), Keys.ALL, true, true), WAIT)
-                .whenDone(answer -> {
-                    if (!reader.equals(follower)) return;
-                    if (answer.isDone()) followed(reader, answer);
-                    else if (answer.kind() == Answer.Kind.BUSY) follow(reader);
-                    else keyspace.retryLater(() -> follow(reader));
-                });
-    }
+    /// The history from one revision on, until the node begins anew at another.
+    private final class AllChanges implements Follower.Source {
+        private final HistoryReader reader;
 
-    private void followed(HistoryReader reader, Answer answer) {
-        Answer.Changes page = answer.as(Answer.Changes.class);
-        // A deletion of any size is one revision. Each watcher reads its own part of a long one.
-        boolean isTooLong = reader.partialBytes() > MAX_RECENT_BYTES;
-        if (page.compacted() != 0 || isTooLong) {
-            List<Watcher> all = index.all();
-            for (Watcher each : all)
-                if (each.phase == Phase.IN_STEP) fallBehind(each, reader.revision() + 1);
-            followAfter(answer.revision());
-            all.forEach(this::resume);
-        } else {
-            List<Revision> revisions = reader.add(page);
-            follow(reader);
-            isDistributing = true;
-            deliver(() -> {
-                revisions.forEach(this::remember);
-                distribute(revisions);
-            });
-            isDistributing = false;
+        AllChanges(HistoryReader reader) {
+            this.reader = reader;
         }
+
+        @Override
+        public boolean isNeeded() {
+            return reader.equals(history);
+        }
+
+        /// The reader also knows the place within the next revision.
+        @Override
+        public Promise<Follower.Reading> readAfter(long revision) {
+            var request = new Answer.ChangesRequest(reader.next(), Keys.ALL, true, true);
+            return keyspace.awaitChanges(request, WAIT).map(this::readingOf);
+        }
+
+        private Follower.Reading readingOf(Answer answer) {
+            if (!isNeeded() || answer.kind() == Answer.Kind.BUSY)
+                return Follower.NoPage.NOTHING_NEW;
+            if (!answer.isDone()) return Follower.NoPage.FAILED;
+            Answer.Changes page = answer.as(Answer.Changes.class);
+            // A deletion of any size is one revision. Each watcher reads its own part of a long
+            // one.
+            if (page.compacted() != 0 || reader.partialBytes() > MAX_RECENT_BYTES)
+                return new Follower.Page(answer.revision(), () -> skipTo(answer.revision()));
+            return new Follower.Page(page.next().revision() - 1, () -> followed(reader.add(page)));
+        }
+
+        @Override
+        public void eventsWereLost() {
+            endAll();
+        }
+    }
+
+    private void skipTo(long revision) {
+        List<Watcher> all = index.all();
+        for (Watcher each : all) if (each.phase == Phase.IN_STEP) fallBehind(each, revision() + 1);
+        followAfter(revision);
+        all.forEach(this::resume);
+        pageEnded();
+    }
+
+    private void followed(List<Revision> revisions) {
+        isDistributing = true;
+        deliver(() -> {
+            revisions.forEach(this::remember);
+            distribute(revisions);
+        });
+        isDistributing = false;
+        pageEnded();
+    }
+
+    private void pageEnded() {
         List<Runnable> tasks = List.copyOf(awaitingRevision);
         awaitingRevision.clear();
         tasks.forEach(Runnable::run);
@@ -152,12 +180,16 @@ public final class Watchers {
         try {
             delivery.run();
         } catch (RuntimeException | OutOfMemoryError defect) {
-            long next = revision() + 1;
-            List<Watcher> all = index.all();
-            all.forEach(this::remove);
-            all.forEach(watcher -> watcher.compacted(next));
+            endAll();
             keyspace.node().loop().reportDefect(defect);
         }
+    }
+
+    private void endAll() {
+        long next = revision() + 1;
+        List<Watcher> all = index.all();
+        all.forEach(this::remove);
+        all.forEach(watcher -> watcher.compacted(next));
     }
 
     private void remember(Revision revision) {

@@ -6,7 +6,7 @@ import io.capstan.serving.GatewayNode;
 
 /// All that a node has for one numbered database.
 public record DatabaseLink(
-        DatabaseTable table, Batcher batcher, EventFollower events, Waiters waiters) {
+        DatabaseTable table, Submitter submitter, DatabaseEvents events, Waiters waiters) {
     public static final int DATABASES = 16;
 
     public static DatabaseLink open(
@@ -15,8 +15,8 @@ public record DatabaseLink(
         DatabaseLink link =
                 new DatabaseLink(
                         table,
-                        new Batcher(node, table, commands, lookups),
-                        new EventFollower(node, table),
+                        new Submitter(node, table, commands, lookups),
+                        new DatabaseEvents(node, table),
                         new Waiters());
         link.events.add(link.waiters);
         return link;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 ///
 /// A change of a key wakes all readers of a stream, but only the first client that pops. When that
 /// one stops waiting, it [passes the turn on][#remove]. So a push costs the same however many wait.
-public final class Waiters implements EventFollower.Listener {
+public final class Waiters implements DatabaseEvents.Listener {
     /// The turn goes to more than one, so that a long list is soon served by all.
     private static final int SUCCESSORS = 2;
 

@@ -8,8 +8,8 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.program.HistoryEpoch;
+import io.capstan.redis.cluster.DatabaseEvents;
 import io.capstan.redis.cluster.DatabaseLink;
-import io.capstan.redis.cluster.EventFollower;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.RespWriter;
@@ -167,7 +167,7 @@ public final class Channels {
     }
 
     /// One database as a source of messages.
-    private final class Source implements EventFollower.Listener {
+    private final class Source implements DatabaseEvents.Listener {
         final DatabaseLink link;
         final Registration registration;
         final RecentMessages recent = new RecentMessages();
@@ -182,7 +182,7 @@ public final class Channels {
         void noticeTable() {
             TableId found = link.table().entry().map(TableEntry::id).orElse(null);
             if (found != null && !found.equals(table) && needsEvents()) {
-                link.events().followAfter(0);
+                link.events().follower().followAfter(0);
                 registration.update(counts.keySet()).whenDone(_ -> {}, _ -> {});
             }
             table = found;
@@ -193,8 +193,10 @@ public final class Channels {
             return registration
                     .update(topics)
                     .then(position -> {
-                        link.events().followAfter(Math.min(position, positionBefore(arrival)));
-                        return link.events().reach(position);
+                        link.events()
+                                .follower()
+                                .followAfter(Math.min(position, positionBefore(arrival)));
+                        return link.events().follower().reach(position);
                     });
         }
 
@@ -207,7 +209,7 @@ public final class Channels {
             Promise<Promise.Nothing> over = new Promise<>();
             Runnable goOn =
                     () -> {
-                        link.events().followAfter(positionBefore(arrival));
+                        link.events().follower().followAfter(positionBefore(arrival));
                         over.complete(Promise.Nothing.NOTHING);
                     };
             Runnable cancel = node.loop().schedule(PATIENCE, goOn);

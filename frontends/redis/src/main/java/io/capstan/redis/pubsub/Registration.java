@@ -83,7 +83,7 @@ final class Registration {
         }
         int served = changed.isEmpty() ? waiting.size() : 0;
         isSending = true;
-        link.batcher()
+        link.submitter()
                 .call(Users.ANYONE, Database.Mode.COMMAND, words)
                 .whenDone(
                         reply -> stored(((Reply.Array) reply).items(), served),

@@ -157,7 +157,7 @@ final class BlockedCommand implements Waiters.Waiter {
         Unit unit = new Unit(origin, client.isResp3, List.of(words), List.of());
         List<Runnable> newcomers = List.copyOf(afterNextAttempt);
         afterNextAttempt.clear();
-        database.batcher()
+        database.submitter()
                 .submit(Submission.of(client.user(), mode, command.freesSpace(), unit))
                 .whenDone(answers -> {
                     newcomers.forEach(loop::execute);
@@ -169,7 +169,7 @@ final class BlockedCommand implements Waiters.Waiter {
         isAttempting = false;
         if (answer instanceof Answer.Waits waits) {
             beginWaiting(waits);
-            isWoken |= !database.events().followAfter(waits.position());
+            isWoken |= !database.events().follower().followAfter(waits.position());
             hasTurn = isWoken;
             recheckAfter(RECHECK);
         } else if (timeoutReply != null && Errors.isPassing(answer.reply())) {

@@ -98,7 +98,7 @@ final class Client {
     Promise<Reply> call(Database.Mode mode, String command, List<Bytes> arguments) {
         List<Bytes> words = new ArrayList<>(arguments);
         words.addFirst(Texts.bytes(command));
-        return database.batcher().call(user(), mode, words);
+        return database.submitter().call(user(), mode, words);
     }
 
     void authorize(Command command, List<Bytes> words) {

@@ -32,7 +32,7 @@ record KeyCounts(
 
     private static Promise<Optional<KeyCounts>> read(Client client, DatabaseLink database) {
         Promise<Reply> sizes =
-                database.batcher()
+                database.submitter()
                         .call(
                                 client.user(),
                                 client.readMode(),

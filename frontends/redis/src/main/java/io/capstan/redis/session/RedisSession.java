@@ -226,7 +226,7 @@ final class RedisSession implements GatewaySession {
         Database.Mode mode = writes ? Database.Mode.COMMAND : client.readMode();
         return waiters.after(
                 client.database
-                        .batcher()
+                        .submitter()
                         .submit(new Submission(client.user(), mode, freeingUnits, units)));
     }
 

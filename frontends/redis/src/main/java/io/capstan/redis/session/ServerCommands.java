@@ -94,7 +94,7 @@ final class ServerCommands {
                     return Promise.forEach(
                             created,
                             each ->
-                                    each.batcher()
+                                    each.submitter()
                                             .call(
                                                     user,
                                                     Database.Mode.COMMAND,

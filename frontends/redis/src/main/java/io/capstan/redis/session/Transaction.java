@@ -196,7 +196,7 @@ final class Transaction {
         Unit unit = new Unit(Call.Origin.TRANSACTION, client.isResp3, commands, watches);
         return waiters.after(
                         client.database
-                                .batcher()
+                                .submitter()
                                 .submit(Submission.of(client.user(), mode, freesSpace, unit)))
                 .map(List::getFirst);
     }

@@ -89,7 +89,7 @@ final class UnsentPop {
     /// Tries again for as long as a refusal can pass. After an unknown outcome it does not, since
     /// that could double the job.
     private void send() {
-        database.batcher()
+        database.submitter()
                 .call(client.user(), Database.Mode.COMMAND, push)
                 .whenDone(
                         _ -> client.shared.unsentPops.remove(this),

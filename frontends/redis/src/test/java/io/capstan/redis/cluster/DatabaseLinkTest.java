@@ -31,7 +31,7 @@ class DatabaseLinkTest {
         redis.connect(1).run("subscribe news");
         link.events()
                 .add(
-                        new EventFollower.Listener() {
+                        new DatabaseEvents.Listener() {
                             @Override
                             public boolean needsEvents() {
                                 return true;
@@ -47,7 +47,7 @@ class DatabaseLinkTest {
                                 losses++;
                             }
                         });
-        link.events().followAfter(0);
+        link.events().follower().followAfter(0);
         redis.pass(500);
         losses = 0;
         redis.connect(1).send("publish news up");
@@ -72,7 +72,7 @@ class DatabaseLinkTest {
         redis.cluster.await(
                 Promise.all(
                         Collections.nCopies(20, new User("ann")),
-                        user -> link.batcher().call(user, Database.Mode.COMMAND, words)));
+                        user -> link.submitter().call(user, Database.Mode.COMMAND, words)));
         return applied() - before;
     }
 

@@ -27,20 +27,18 @@ import io.capstan.redis.store.Database;
 import io.capstan.redis.store.Limits;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.Batcher;
 import io.capstan.serving.session.User;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /// Sends the submissions that arrive in one turn of the loop as one [Batch] for each user and mode.
 /// They then share the way to the leader, the entry of the log, and the rows that they change.
 ///
 /// Invariant: a unit is sent again only if it has certainly not run.
-public final class Batcher {
+public final class Submitter {
     /// Under a rate limit, a batch has the submissions of at most this fraction of a second,
     /// because it is admitted as a whole.
     private static final int BATCHES_PER_SECOND = 10;
@@ -63,50 +61,28 @@ public final class Batcher {
 
     private record Sender(User user, Database.Mode mode) {}
 
-    /// The submissions of one sender.
-    private final class Lane {
-        private List<Waiting> waiting = new ArrayList<>();
-        private int units;
-        private int bytes;
-        private final long maxSubmissions;
-
-        Lane(long maxSubmissions) {
-            this.maxSubmissions = maxSubmissions;
-        }
-
-        void add(Waiting next) {
-            int nextBytes = next.submission.bytes();
-            if (waiting.size() >= maxSubmissions
-                    || units + next.submission.units().size() > Submission.MAX_UNITS
-                    || bytes + nextBytes > Submission.MAX_BYTES) flush();
-
-            waiting.add(next);
-            units += next.submission.units().size();
-            bytes += nextBytes;
-        }
-
-        private void flush() {
-            List<Waiting> batch = waiting;
-            if (batch.isEmpty()) return;
-            waiting = new ArrayList<>();
-            units = bytes = 0;
-            send(batch);
-        }
-    }
-
     private final GatewayNode node;
     private final DatabaseTable table;
     private final CommandTable commands;
     private final Lookups lookups;
     private final Calls calls;
-    private final Map<Sender, Lane> lanes = new LinkedHashMap<>();
+    private final Batcher<Sender, Waiting> batcher;
 
-    Batcher(GatewayNode node, DatabaseTable table, CommandTable commands, Lookups lookups) {
+    Submitter(GatewayNode node, DatabaseTable table, CommandTable commands, Lookups lookups) {
         this.commands = commands;
         this.lookups = lookups;
         calls = new Calls(node, table);
         this.node = node;
         this.table = table;
+        batcher =
+                new Batcher<>(
+                        node.loop(),
+                        sender ->
+                                new Batcher.Size(
+                                        maxSubmissions(sender),
+                                        Submission.MAX_UNITS,
+                                        Submission.MAX_BYTES),
+                        (_, batch) -> send(batch));
     }
 
     /// Gives the answers to the first units, at least one. The others have not run. It never fails,
@@ -143,21 +119,16 @@ public final class Batcher {
         } else if (waiting.isLong || waiting.isFull) {
             send(List.of(waiting));
         } else {
-            lanes.computeIfAbsent(
-                            new Sender(user, waiting.submission.mode()), this::laneForThisTurn)
-                    .add(waiting);
+            Submission next = waiting.submission;
+            batcher.add(new Sender(user, next.mode()), waiting, next.units().size(), next.bytes());
         }
     }
 
-    private Lane laneForThisTurn(Sender sender) {
-        node.loop().execute(() -> Objects.requireNonNull(lanes.remove(sender)).flush());
+    private long maxSubmissions(Sender sender) {
         long perSecond = node.view().rateLimit(table.name(), sender.user.name());
-        if (table.hasLimits()) return new Lane(perSecond / BATCHES_PER_SECOND);
+        if (table.hasLimits()) return perSecond / BATCHES_PER_SECOND;
         // A call without limits counts as one request.
-        return new Lane(
-                perSecond == Long.MAX_VALUE || sender.user.equals(Users.ANYONE)
-                        ? Long.MAX_VALUE
-                        : 1);
+        return perSecond == Long.MAX_VALUE || sender.user.equals(Users.ANYONE) ? Long.MAX_VALUE : 1;
     }
 
     /// Commands without keys need none, but would create the table.

@@ -9,53 +9,53 @@ import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.ProtobufWriter;
 import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.Batcher;
 import io.capstan.serving.cluster.Cluster;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Sends the short steps that arrive in one turn of the loop as one [Batch]. They then share the
 /// way to the leader, the entry of the log, and the state's row. No step waits for another.
-final class Batcher {
+final class StepBatches {
     /// A longer request goes alone.
     static final int MAX_REQUEST_BYTES = 16 << 10;
 
-    /// A batch is sent as soon as it reaches either.
-    private static final int MAX_STEPS = 128;
+    private static final Batcher.Size MAX_SIZE = new Batcher.Size(128, 128, 256 << 10);
 
-    private static final int MAX_BYTES = 256 << 10;
+    private enum Lane {
+        READS,
+        WRITES,
+        /// Admission lets a batch of them pass only if it has nothing else.
+        RENEWALS
+    }
 
     private record Waiting(Step step, Bytes request, Promise<Answer> answer) {}
 
     private final Keyspace keyspace;
-    private final Step kind;
-    private List<Waiting> waiting = new ArrayList<>();
-    private int bytes;
+    private final Batcher<Lane, Waiting> batcher;
 
-    Batcher(Keyspace keyspace, Step kind) {
+    StepBatches(Keyspace keyspace) {
         this.keyspace = keyspace;
-        this.kind = kind;
+        batcher = new Batcher<>(keyspace.node().loop(), _ -> MAX_SIZE, this::send);
     }
 
     Promise<Answer> add(Step step, Bytes request) {
-        Promise<Answer> answer = new Promise<>();
-        if (waiting.isEmpty()) keyspace.node().loop().execute(this::send);
-        waiting.add(new Waiting(step, request, answer));
-        bytes += request.length();
-        if (waiting.size() == MAX_STEPS || bytes >= MAX_BYTES) send();
-        return answer;
+        var waiting = new Waiting(step, request, new Promise<>());
+        Lane lane = step == Step.RENEW ? Lane.RENEWALS : step.writes() ? Lane.WRITES : Lane.READS;
+        batcher.add(lane, waiting, 1, request.length());
+        return waiting.answer;
     }
 
-    private void send() {
-        List<Waiting> steps = waiting;
-        ProtobufWriter batch = new ProtobufWriter(steps.size() < 2 ? 0 : bytes + 8 * steps.size());
-        waiting = new ArrayList<>();
-        bytes = 0;
+    private void send(Lane lane, List<Waiting> steps) {
         if (steps.size() < 2) {
             steps.forEach(this::sendAlone);
             return;
         }
+        int bytes = 0;
+        for (Waiting each : steps) bytes += each.request.length();
+        ProtobufWriter batch = new ProtobufWriter(bytes + 8 * steps.size());
         for (Waiting each : steps) batch.delimited(1, each.step.arguments(each.request));
-        keyspace.run(cluster(), kind, batch.bytes()).whenDone(answer -> answered(steps, answer));
+        keyspace.run(cluster(), lane == Lane.READS ? Step.READING_BATCH : Step.BATCH, batch.bytes())
+                .whenDone(answer -> answered(steps, answer));
     }
 
     private void answered(List<Waiting> steps, Answer answer) {

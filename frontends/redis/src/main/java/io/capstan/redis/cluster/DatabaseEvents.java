@@ -1,0 +1,82 @@
+package io.capstan.redis.cluster;
+
+import io.capstan.client.Promise;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Result;
+import io.capstan.redis.program.Events;
+import io.capstan.redis.store.Event;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.Follower;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Reads the events of one database for the node's [Follower], and passes them to the listeners.
+public final class DatabaseEvents implements Follower.Source {
+    private static final int WAIT_MILLIS = 5_000;
+
+    /// A party that the events concern.
+    public interface Listener {
+        boolean needsEvents();
+
+        void received(Event event);
+
+        /// Events were removed before this node could read them.
+        void eventsWereLost();
+    }
+
+    private final GatewayNode node;
+    private final DatabaseTable table;
+    private final List<Listener> listeners = new ArrayList<>();
+    private final Follower follower;
+
+    DatabaseEvents(GatewayNode node, DatabaseTable table) {
+        this.node = node;
+        this.table = table;
+        follower = new Follower(node.loop(), this);
+    }
+
+    public void add(Listener listener) {
+        listeners.add(listener);
+    }
+
+    public Follower follower() {
+        return follower;
+    }
+
+    @Override
+    public boolean isNeeded() {
+        return listeners.stream().anyMatch(Listener::needsEvents);
+    }
+
+    @Override
+    public Promise<Follower.Reading> readAfter(long position) {
+        Optional<TableEntry> entry = table.entry();
+        if (entry.isEmpty()) return Promise.of(Follower.NoPage.NO_TABLE);
+        var query = new Query.Program(Events.after(position), WAIT_MILLIS);
+        return node.cluster()
+                .submit(entry.get().id(), Consistency.LINEARIZABLE, query)
+                .map(this::readingOf);
+    }
+
+    private Follower.Reading readingOf(Outcome.Done done) {
+        if (!(done.result() instanceof Result.ProgramOutput(Bytes output)) || output.isEmpty())
+            return Follower.NoPage.NOTHING_NEW;
+        Events events = Events.decode(output);
+        return new Follower.Page(events.until(), () -> deliver(events));
+    }
+
+    private void deliver(Events events) {
+        if (events.areIncomplete()) eventsWereLost();
+        for (Event event : events.events()) for (Listener each : listeners) each.received(event);
+    }
+
+    @Override
+    public void eventsWereLost() {
+        listeners.forEach(Listener::eventsWereLost);
+    }
+}
