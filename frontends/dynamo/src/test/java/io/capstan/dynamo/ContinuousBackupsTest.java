@@ -6,6 +6,7 @@ import io.capstan.client.ClientRequest;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.BackupSchedule;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
@@ -52,7 +53,7 @@ class ContinuousBackupsTest {
                         1,
                         new StandingJob.Checkpoint(
                                 Bytes.EMPTY, node.view().time(), StandingJob.Hold.NONE),
-                        "",
+                        JobNote.of(""),
                         StandingJob.Growth.NONE);
         dynamo.cluster.await(
                 node.cluster()

@@ -3,10 +3,9 @@ package io.capstan.console.job;
 import io.capstan.console.cluster.ClusterSample;
 import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.catalog.BackupState;
-import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.Standstills;
-import io.capstan.node.control.StandingLeases;
+import io.capstan.node.control.StandingLease;
 import io.capstan.sqlstore.sink.SinkDefinition;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +55,7 @@ public record JobsPage(List<Backup> backups, List<Sink> sinks) {
             Common job, String target, String database, List<String> tables, long maxLagSeconds) {}
 
     public static JobsPage of(
-            List<StandingLeases.Lease> jobs, ClusterSample sample, boolean forAdministrator) {
+            List<StandingLease> jobs, ClusterSample sample, boolean forAdministrator) {
         return new JobsPage(
                 ofKind(jobs, BackupSchedule.KIND)
                         .map(each -> backup(each, sample, forAdministrator))
@@ -64,13 +63,12 @@ public record JobsPage(List<Backup> backups, List<Sink> sinks) {
                 ofKind(jobs, SinkDefinition.KIND).map(each -> sink(each, sample)).toList());
     }
 
-    private static Stream<StandingLeases.Lease> ofKind(
-            List<StandingLeases.Lease> jobs, String kind) {
+    private static Stream<StandingLease> ofKind(List<StandingLease> jobs, String kind) {
         return jobs.stream().filter(each -> each.job().kind().equals(kind));
     }
 
     private static Backup backup(
-            StandingLeases.Lease lease, ClusterSample sample, boolean forAdministrator) {
+            StandingLease lease, ClusterSample sample, boolean forAdministrator) {
         BackupSchedule schedule = BackupSchedule.of(lease.job());
         BackupState state = BackupState.of(lease.job());
         long dueMillis = state.nextDue(schedule).millis();
@@ -97,7 +95,7 @@ public record JobsPage(List<Backup> backups, List<Sink> sinks) {
                 Optional.of(kept).filter(_ -> forAdministrator));
     }
 
-    private static Sink sink(StandingLeases.Lease lease, ClusterSample sample) {
+    private static Sink sink(StandingLease lease, ClusterSample sample) {
         SinkDefinition sink = SinkDefinition.CODEC.decode(lease.job().definition());
         boolean isBehind =
                 sample.timeMillis() - lease.job().checkpoint().reached().millis()
@@ -110,8 +108,7 @@ public record JobsPage(List<Backup> backups, List<Sink> sinks) {
                 sink.maxLag().toSeconds());
     }
 
-    private static Common common(
-            StandingLeases.Lease lease, ClusterSample sample, boolean isBehind) {
+    private static Common common(StandingLease lease, ClusterSample sample, boolean isBehind) {
         StandingJob job = lease.job();
         return new Common(
                 job.name(),
@@ -123,9 +120,9 @@ public record JobsPage(List<Backup> backups, List<Sink> sinks) {
                 job.growth().bytes());
     }
 
-    private static State state(StandingLeases.Lease lease, boolean isBehind) {
+    private static State state(StandingLease lease, boolean isBehind) {
         if (lease.isPaused()) return State.PAUSED;
-        if (lease.job().detail().startsWith(Job.NEEDS_DECISION)) return State.BLOCKED;
+        if (lease.job().listedNote().isBlocked()) return State.BLOCKED;
         if (lease.stalledSince().isPresent()) return State.STALLED;
         if (isBehind) return State.BEHIND;
         return lease.job().detail().isEmpty() ? State.RUNNING : State.WAITING;

@@ -6,6 +6,7 @@ import io.capstan.console.cluster.ClusterSample;
 import io.capstan.console.http.Json;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
@@ -92,7 +93,7 @@ class KeySpacePageTest {
                 0,
                 0,
                 0,
-                "",
+                JobNote.of(""),
                 HybridTime.ZERO,
                 HybridTime.ZERO);
     }

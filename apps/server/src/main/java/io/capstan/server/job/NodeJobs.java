@@ -19,7 +19,7 @@ import io.capstan.core.secret.SecretKeys;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.memory.NodeMemory;
-import io.capstan.node.control.StandingLeases;
+import io.capstan.node.control.StandingLease;
 import io.capstan.node.host.Host;
 import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.security.Caller;
@@ -77,9 +77,7 @@ public final class NodeJobs implements NodeService {
                         memory,
                         new SinkTargets(destinations, Long.toHexString(host.cluster().value())),
                         new OwnerRights(node, security)));
-        service =
-                new StandingJobService(
-                        node, host.jobLeases().standing(), works, NodeJobs::logDefect);
+        service = new StandingJobService(node, host.jobLeases(), works, NodeJobs::logDefect);
     }
 
     private Permissions permissionsOf(String user) {
@@ -99,14 +97,14 @@ public final class NodeJobs implements NodeService {
     }
 
     /// All jobs of the cluster by this node's catalog; from any thread.
-    public List<StandingLeases.Lease> known() {
+    public List<StandingLease> known() {
         return service.known();
     }
 
     public SecretHolder secrets() {
         return new JobSecrets(
                 new StoredJobs(node.client()),
-                () -> known().stream().map(StandingLeases.Lease::job).toList());
+                () -> known().stream().map(StandingLease::job).toList());
     }
 
     /// Called on the host's thread. `reply` is called once, on any thread.

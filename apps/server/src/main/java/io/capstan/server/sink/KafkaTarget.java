@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.job.Destinations;
-import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.sqlstore.sink.SinkMessage;
 import io.capstan.sqlstore.sink.SinkTarget;
 import java.net.InetSocketAddress;
@@ -97,7 +97,7 @@ final class KafkaTarget implements SinkTarget {
             partitions.merge(topic, open.partitionsFor(topic).size(), Math::min);
         } catch (TimeoutException late) {
             if (!(late.getCause() instanceof UnknownTopicOrPartitionException)) throw late;
-            throw new Failure(Job.NEEDS_DECISION + to + " has no topic " + topic + "; create it");
+            throw new Failure(JobNote.blocked(to + " has no topic " + topic + "; create it"));
         }
     }
 
@@ -222,17 +222,17 @@ final class KafkaTarget implements SinkTarget {
     }
 
     private Failure explain(Throwable failure) {
-        if (refusedRecord != null) return new Failure(Job.NEEDS_DECISION + refusedRecord);
+        if (refusedRecord != null) return new Failure(JobNote.blocked(refusedRecord));
         if (forbiddenBroker != null)
             return new Failure(
-                    Job.NEEDS_DECISION + to + " advertises another broker: " + forbiddenBroker);
+                    JobNote.blocked(to + " advertises another broker: " + forbiddenBroker));
         boolean lasts =
                 failure instanceof AuthenticationException
                         || failure instanceof AuthorizationException;
         Throwable cause = failure.getCause();
         if (!lasts && !(failure instanceof TimeoutException) && cause != null)
             return explain(cause);
-        return new Failure((lasts ? Job.NEEDS_DECISION : "") + to + ": " + failure.getMessage());
+        return new Failure(new JobNote(to + ": " + failure.getMessage(), lasts));
     }
 
     @Override

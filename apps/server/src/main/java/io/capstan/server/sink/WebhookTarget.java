@@ -1,7 +1,7 @@
 package io.capstan.server.sink;
 
 import io.capstan.client.net.job.Destinations;
-import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.saga.engine.port.HttpAnswer;
 import io.capstan.saga.http.JdkHttpCaller;
@@ -78,8 +78,7 @@ final class WebhookTarget implements SinkTarget {
         if (status / 100 == 2) return;
         if (status == HttpURLConnection.HTTP_ENTITY_TOO_LARGE)
             throw new TooLarge(
-                    Job.NEEDS_DECISION
-                            + to
+                    to
                             + " refuses a request of "
                             + body(messages).getBytes(StandardCharsets.UTF_8).length
                             + " bytes for "
@@ -92,7 +91,7 @@ final class WebhookTarget implements SinkTarget {
                         .map(JdkHttpCaller::retryAfter)
                         .orElse(Duration.ZERO);
         throw new Failure(
-                (mayPass ? "" : Job.NEEDS_DECISION) + to + " answers with status " + status,
+                new JobNote(to + " answers with status " + status, !mayPass),
                 Collections.min(List.of(wait, MAX_RETRY_AFTER)));
     }
 

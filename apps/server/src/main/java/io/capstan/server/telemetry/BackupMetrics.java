@@ -4,7 +4,7 @@ import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.catalog.BackupState;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.time.HybridTime;
-import io.capstan.node.control.StandingLeases;
+import io.capstan.node.control.StandingLease;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
@@ -31,10 +31,10 @@ final class BackupMetrics {
                 .register(registry);
     }
 
-    void refresh(List<StandingLeases.Lease> all) {
+    void refresh(List<StandingLease> all) {
         List<StandingJob> jobs =
                 all.stream()
-                        .map(StandingLeases.Lease::job)
+                        .map(StandingLease::job)
                         .filter(job -> job.kind().equals(BackupSchedule.KIND))
                         .toList();
         showTimeSince(

@@ -1,7 +1,7 @@
 package io.capstan.server.telemetry;
 
 import io.capstan.core.catalog.StandingJob;
-import io.capstan.node.control.StandingLeases;
+import io.capstan.node.control.StandingLease;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
@@ -15,7 +15,7 @@ final class JobMetrics {
     private final MultiGauge lag;
     private final MultiGauge held;
     private final BackupMetrics backups;
-    private volatile Supplier<List<StandingLeases.Lease>> jobs = List::of;
+    private volatile Supplier<List<StandingLease>> jobs = List::of;
 
     JobMetrics(MeterRegistry registry) {
         backups = new BackupMetrics(registry);
@@ -31,14 +31,14 @@ final class JobMetrics {
                         .register(registry);
     }
 
-    void follow(Supplier<List<StandingLeases.Lease>> known) {
+    void follow(Supplier<List<StandingLease>> known) {
         jobs = known;
     }
 
     /// Of the job of this kind that is furthest behind; not a number if none has reached a time.
     double maxLagSeconds(String kind, long nowMillis) {
         return jobs.get().stream()
-                .map(StandingLeases.Lease::job)
+                .map(StandingLease::job)
                 .filter(job -> job.kind().equals(kind))
                 .mapToLong(job -> job.checkpoint().reached().millis())
                 .filter(millis -> millis > 0)
@@ -63,7 +63,7 @@ final class JobMetrics {
     private void show(MultiGauge gauge, ToDoubleFunction<StandingJob> figure) {
         gauge.register(
                 jobs.get().stream()
-                        .map(StandingLeases.Lease::job)
+                        .map(StandingLease::job)
                         .<MultiGauge.Row<?>>map(job ->
                                 MultiGauge.Row.of(
                                         Tags.of("kind", job.kind(), "name", job.name()),

@@ -4,7 +4,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.kernel.memory.NodeMemory;
-import io.capstan.node.control.StandingLeases;
+import io.capstan.node.control.StandingLease;
 import io.capstan.node.host.HostMetrics;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.replica.MemoryUsage;
@@ -101,7 +101,7 @@ public final class NodeMetrics implements AutoCloseable {
         return new SeriesSampler(registry, latestStatus, jobMetrics);
     }
 
-    public void registerJobs(Supplier<List<StandingLeases.Lease>> known) {
+    public void registerJobs(Supplier<List<StandingLease>> known) {
         jobMetrics.follow(known);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.client.net.job.JobCall;
 import io.capstan.client.net.job.StandingJobs;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Codec;
@@ -37,7 +38,7 @@ class SinkFormatsTest {
                         Bytes.utf8("x"),
                         2,
                         new StandingJob.Checkpoint(Bytes.utf8("c"), time.next(), hold),
-                        "p",
+                        JobNote.of("p"),
                         new StandingJob.Growth(time, 3, 4, true));
         assertThat(
                         List.of(

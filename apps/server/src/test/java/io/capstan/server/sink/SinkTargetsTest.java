@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.saga.http.AllowedHosts;
@@ -87,7 +87,7 @@ class SinkTargetsTest {
                         Bytes.EMPTY,
                         7,
                         StandingJob.Checkpoint.NONE,
-                        "",
+                        JobNote.of(""),
                         StandingJob.Growth.NONE);
         AllowedHosts hosts =
                 ((ParseResult.Value<AllowedHosts>) AllowedHosts.parse(allowed)).value();
@@ -113,7 +113,15 @@ class SinkTargetsTest {
     @Test
     void aRedirectIsNotFollowedAndNoFailureShowsThePath() {
         assertThatThrownBy(() -> post("/307?token"))
-                .hasMessage(Job.NEEDS_DECISION + "http://" + host + " answers with status 307");
+                .isInstanceOfSatisfying(
+                        SinkTarget.Failure.class,
+                        failure ->
+                                assertThat(failure.note())
+                                        .isEqualTo(
+                                                JobNote.blocked(
+                                                        "http://"
+                                                                + host
+                                                                + " answers with status 307")));
         assertThatThrownBy(() -> post("/503")).hasMessageStartingWith("http://");
         assertThat(requests).hasSize(2);
     }

@@ -19,7 +19,7 @@ import java.util.List;
 /// | `automatic` | whether the cluster started the job, not a user |
 /// | `cancellable` | false once the job can only go forward; it cannot be paused then either |
 /// | `done`, `total` | the progress, in units of the kind; 0 of 0 if it counts nothing |
-/// | `detail` | what the job waits for, or why it ended; may be empty |
+/// | `note` | what the job waits for, or why it ended; may be empty |
 @Internal
 public record Job(
         long id,
@@ -33,11 +33,9 @@ public record Job(
         int step,
         long done,
         long total,
-        String detail,
+        JobNote note,
         HybridTime started,
         HybridTime updated) {
-    /// How `detail` begins if the job cannot go on until somebody decides how.
-    public static final String NEEDS_DECISION = "needs a decision: ";
 
     /// The catalog stores the position of a state in this list. Those of ended jobs come last.
     public enum State {
@@ -66,37 +64,45 @@ public record Job(
     }
 
     public boolean needsDecision() {
-        return (state == State.RUNNING || state == State.PAUSED)
-                && detail.startsWith(NEEDS_DECISION);
+        return (state == State.RUNNING || state == State.PAUSED) && note.isBlocked();
     }
 
     public Job atStep(int next) {
-        return with(data, state, cancellable, next, done, total, detail, updated);
+        return with(data, state, cancellable, next, done, total, note, updated);
     }
 
     public Job withData(Bytes next) {
-        return with(next, state, cancellable, step, done, total, detail, updated);
+        return with(next, state, cancellable, step, done, total, note, updated);
     }
 
     public Job withProgress(long nowDone, long nowTotal) {
-        return with(data, state, cancellable, step, nowDone, nowTotal, detail, updated);
+        return with(data, state, cancellable, step, nowDone, nowTotal, note, updated);
+    }
+
+    /// The note, for people.
+    public String detail() {
+        return note.toString();
     }
 
     public Job withDetail(String next) {
+        return with(JobNote.of(next));
+    }
+
+    public Job with(JobNote next) {
         return with(data, state, cancellable, step, done, total, next, updated);
     }
 
     public Job withState(State next) {
-        return with(data, next, cancellable, step, done, total, detail, updated);
+        return with(data, next, cancellable, step, done, total, note, updated);
     }
 
     public Job updatedAt(HybridTime now) {
-        return with(data, state, cancellable, step, done, total, detail, now);
+        return with(data, state, cancellable, step, done, total, note, now);
     }
 
     /// Must be stored before the first step that cannot be undone.
     public Job pastCancelling() {
-        return with(data, state, false, step, done, total, detail, updated);
+        return with(data, state, false, step, done, total, note, updated);
     }
 
     public Job finished() {
@@ -114,7 +120,9 @@ public record Job(
 
     /// The job has undone what it had begun.
     public Job cancelled() {
-        return state == State.FAILING ? failed(detail) : withState(State.CANCELLED).withDetail("");
+        return state == State.FAILING
+                ? withState(State.FAILED)
+                : withState(State.CANCELLED).withDetail("");
     }
 
     private Job with(
@@ -124,7 +132,7 @@ public record Job(
             int step,
             long done,
             long total,
-            String detail,
+            JobNote note,
             HybridTime updated) {
         return new Job(
                 id,
@@ -138,7 +146,7 @@ public record Job(
                 step,
                 done,
                 total,
-                detail,
+                note,
                 started,
                 updated);
     }

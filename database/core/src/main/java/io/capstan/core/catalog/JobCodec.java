@@ -28,7 +28,7 @@ public enum JobCodec implements Codec<Job> {
         for (ShardId shard : job.shards()) out.i64(shard.value());
         out.bytes(job.data()).bool(job.automatic());
         out.bool(job.cancellable());
-        out.varint(job.step()).varint(job.done()).varint(job.total()).text(job.detail());
+        out.varint(job.step()).varint(job.done()).varint(job.total()).text(job.note().encode());
         HybridTimeCodec.INSTANCE.write(job.started(), out);
         HybridTimeCodec.INSTANCE.write(job.updated(), out);
     }
@@ -50,7 +50,7 @@ public enum JobCodec implements Codec<Job> {
                 in.varintAsInt(),
                 in.varint(),
                 in.varint(),
-                in.text(),
+                JobNote.decode(in.text()),
                 HybridTimeCodec.INSTANCE.read(in),
                 HybridTimeCodec.INSTANCE.read(in));
     }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /// | `definition` | what the owner has asked for; only its kind reads it |
 /// | `secret` | an encoded [io.capstan.core.secret.StoredSecret], or empty |
 /// | `run` | rises whenever a runner starts or the job is altered; no earlier runner can then save |
-/// | `problem` | what the job waits for; may be empty |
+/// | `note` | what the job waits for; may be empty |
 @Internal
 public record StandingJob(
         String kind,
@@ -37,7 +37,7 @@ public record StandingJob(
         Bytes secret,
         long run,
         Checkpoint checkpoint,
-        String problem,
+        JobNote note,
         Growth growth) {
 
     /// It sorts before [CatalogKeys#ROLES], where the scans of other users cannot begin.
@@ -95,12 +95,12 @@ public record StandingJob(
     public Optional<Object> progress(HybridTime now) {
         boolean followsChanges = !checkpoint.hold.equals(Hold.NONE);
         if (!kind.equals(BackupSchedule.KIND))
-            return followsChanges || !problem.isEmpty()
+            return followsChanges || !note.text().isEmpty()
                     ? Optional.of(checkpoint)
                     : Optional.empty();
         BackupSchedule schedule = BackupSchedule.of(this);
         BackupState state = BackupState.of(this);
-        if (!state.running().isEmpty() && problem.isEmpty())
+        if (!state.running().isEmpty() && note.text().isEmpty())
             return followsChanges ? Optional.of(checkpoint) : Optional.empty();
         return schedule.isContinuous()
                         || state.requests() < schedule.requests()
@@ -109,18 +109,28 @@ public record StandingJob(
                 : Optional.empty();
     }
 
-    /// The detail of its [Job].
-    public String detail() {
+    /// The note, for people.
+    public String problem() {
+        return note.toString();
+    }
+
+    /// The note of its [Job].
+    public JobNote listedNote() {
         return growth.isOverLimit
-                ? Job.NEEDS_DECISION
-                        + "its tables have grown by more than jobs.max_held while it was behind, so their old versions are being removed. "
-                        + problem.replace(Job.NEEDS_DECISION, "")
-                : problem;
+                ? JobNote.blocked(
+                        "its tables have grown by more than jobs.max_held while it was behind, so their old versions are being removed. "
+                                + note.text())
+                : note;
+    }
+
+    /// The listed note, for people.
+    public String detail() {
+        return listedNote().toString();
     }
 
     public StandingJob with(Growth next) {
         return new StandingJob(
-                kind, name, id, owner, definition, secret, run, checkpoint, problem, next);
+                kind, name, id, owner, definition, secret, run, checkpoint, note, next);
     }
 
     public static Bytes key(String kind, String name) {
@@ -156,19 +166,19 @@ public record StandingJob(
                 && job.data().equals(lease(holder(job)));
     }
 
-    public StandingJob with(Checkpoint next, String nextProblem) {
+    public StandingJob with(Checkpoint next, JobNote nextNote) {
         return new StandingJob(
-                kind, name, id, owner, definition, secret, run, next, nextProblem, growth);
+                kind, name, id, owner, definition, secret, run, next, nextNote, growth);
     }
 
     public StandingJob withOwner(String next) {
         return new StandingJob(
-                kind, name, id, next, definition, secret, run, checkpoint, problem, growth);
+                kind, name, id, next, definition, secret, run, checkpoint, note, growth);
     }
 
     public StandingJob withDefinition(Bytes next, Bytes nextSecret) {
         return new StandingJob(
-                kind, name, id, owner, next, nextSecret, run, checkpoint, problem, growth);
+                kind, name, id, owner, next, nextSecret, run, checkpoint, note, growth);
     }
 
     /// The number leaps by the clock, so that none is used again after a recovery or by a later job
@@ -183,7 +193,7 @@ public record StandingJob(
                 secret,
                 Math.max(run + 1, wallMillis),
                 checkpoint,
-                problem,
+                note,
                 growth);
     }
 
@@ -225,7 +235,7 @@ public record StandingJob(
         HybridTimeCodec.INSTANCE.write(checkpoint.hold.since, out);
         out.varint(checkpoint.hold.maxAge.toMillis()).varint(checkpoint.hold.tables.size());
         checkpoint.hold.tables.forEach(out::text);
-        HybridTimeCodec.INSTANCE.write(growth.from, out.text(problem));
+        HybridTimeCodec.INSTANCE.write(growth.from, out.text(note.encode()));
         out.varint(growth.baseBytes).varint(growth.bytes).bool(growth.isOverLimit);
     }
 
@@ -241,7 +251,7 @@ public record StandingJob(
                 in.bytes(),
                 in.i64(),
                 new Checkpoint(in.bytes(), HybridTimeCodec.INSTANCE.read(in), readHold(in)),
-                in.text(),
+                JobNote.decode(in.text()),
                 new Growth(HybridTimeCodec.INSTANCE.read(in), in.varint(), in.varint(), in.bool()));
     }
 

@@ -33,7 +33,7 @@ class StandingJobProgressTest {
                         Bytes.EMPTY,
                         1,
                         checkpoint,
-                        problem,
+                        JobNote.of(problem),
                         StandingJob.Growth.NONE)
                 .progress(now);
     }
@@ -54,5 +54,12 @@ class StandingJobProgressTest {
     @Test
     void aLogThatMakesNothingRestorableIsNoProgress() {
         assertThat(progress(true, "", "", SOON)).isPresent().isEqualTo(progress(true, "", "", DUE));
+    }
+
+    @Test
+    void aNoteIsStoredAsEarlierReleasesReadIt() {
+        assertThat(JobNote.blocked("no topic").encode()).isEqualTo("needs a decision: no topic");
+        assertThat(List.of(JobNote.NONE, JobNote.of("down"), JobNote.blocked("no topic")))
+                .allMatch(note -> JobNote.decode(note.encode()).equals(note));
     }
 }

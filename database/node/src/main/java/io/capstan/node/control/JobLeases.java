@@ -2,6 +2,7 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.catalog.Catalog;
@@ -22,7 +23,8 @@ import java.util.stream.Stream;
 /// any node with the same work takes it.
 ///
 /// A lease saves repeated work, and is no lock. Work goes on unless a row forbids it, so it needs
-/// neither the system group nor cluster version 14, and must be safe to run twice at once.
+/// neither the system group nor cluster version 14, and must be safe to run twice at once. A
+/// [StandingJob] is not, so each of its runs first proves its lease and fences the earlier runs.
 public final class JobLeases {
     /// Progress is stored, and a lease changes hands, no more often.
     private static final long WRITE_INTERVAL_MILLIS = 1_000;
@@ -50,7 +52,7 @@ public final class JobLeases {
     private final NodeId self;
     private final NodeWatch nodes;
     private final PendingWrites writes;
-    private final StandingLeases standing;
+
     private final SortedMap<String, Worker> workers = new TreeMap<>();
     private final SortedSet<String> unlisted = new TreeSet<>();
 
@@ -58,17 +60,31 @@ public final class JobLeases {
     private final SortedSet<Long> held = new TreeSet<>();
 
     private Runnable wakeRunner = () -> {};
+    private boolean takesStandingJobs;
 
     JobLeases(Catalog catalog, NodeId self, NodeWatch nodes, PendingWrites writes) {
         this.catalog = catalog;
         this.self = self;
         this.nodes = nodes;
         this.writes = writes;
-        standing = new StandingLeases(catalog, self, this::runsElsewhere, () -> wakeRunner.run());
     }
 
-    public StandingLeases standing() {
-        return standing;
+    /// From now on this node takes the leases of standing jobs too.
+    public void takeStandingJobs() {
+        takesStandingJobs = true;
+        if (hasStandingJobs()) wakeRunner.run();
+    }
+
+    public List<StandingLease> standing() {
+        return catalog.jobRows().standing().stream()
+                .map(job -> StandingLease.of(job, catalog, self))
+                .toList();
+    }
+
+    private boolean hasStandingJobs() {
+        return takesStandingJobs
+                && (!catalog.jobRows().standing().isEmpty()
+                        || rows().anyMatch(LeasedKind::isStanding));
     }
 
     public void wakeRunnerWith(Runnable wake) {
@@ -100,7 +116,7 @@ public final class JobLeases {
 
     boolean hasWork() {
         return !unlisted.isEmpty()
-                || standing.hasWork()
+                || hasStandingJobs()
                 || rows().anyMatch(job -> job.state() != Job.State.PAUSED);
     }
 
@@ -108,11 +124,9 @@ public final class JobLeases {
         held.retainAll(rows().filter(job -> holder(job).equals(self)).map(Job::id).toList());
         for (Job job : rows().toList()) {
             if (unlisted.remove(job.description()) && holder(job).equals(self)) held.add(job.id());
-            if (job.state() == Job.State.PAUSED || runsElsewhere(job)) continue;
-            long ageMillis = turn.now().hybrid().millis() - job.updated().millis();
-            Job next = next(job, ageMillis);
-            if (next.hasEnded() || (!next.equals(job) && ageMillis >= WRITE_INTERVAL_MILLIS))
-                steps.save(turn, next);
+            if (runsElsewhere(job)) continue;
+            Job next = LeasedKind.isStanding(job) ? nextOfStanding(job) : nextIfDue(job, turn);
+            if (!next.equals(job)) steps.save(turn, next);
         }
         if (Jobs.unfinished(catalog).size() >= MAX_LISTED) unlisted.clear();
         unlisted.retainAll(workers.keySet());
@@ -130,9 +144,33 @@ public final class JobLeases {
         JobStart.ofPossible(
                         catalog,
                         turn.now(),
-                        Stream.concat(standing.advance(turn, steps).stream(), jobs.stream())
-                                .toList())
+                        Stream.concat(unlistedStandingJobs(), jobs.stream()).toList())
                 .ifPresent(start -> writes.start(turn, start));
+    }
+
+    private Stream<NewJob> unlistedStandingJobs() {
+        return standing().stream()
+                .filter(lease -> takesStandingJobs && lease.listed().isEmpty())
+                .map(StandingLease::job)
+                .map(job ->
+                        new NewJob(
+                                job.kind(), job.description(), List.of(), job.lease(self), false));
+    }
+
+    /// A paused one needs a holder too, which measures what its hold costs.
+    private Job nextOfStanding(Job row) {
+        return catalog.jobRows().standing().stream()
+                .filter(job -> job.isListedAs(row))
+                .findFirst()
+                .map(job -> row.withData(job.lease(self)).with(job.listedNote()))
+                .orElseGet(row::finished);
+    }
+
+    private Job nextIfDue(Job job, Turn turn) {
+        if (job.state() == Job.State.PAUSED) return job;
+        long ageMillis = turn.now().hybrid().millis() - job.updated().millis();
+        Job next = next(job, ageMillis);
+        return next.hasEnded() || ageMillis >= WRITE_INTERVAL_MILLIS ? next : job;
     }
 
     private Job next(Job job, long ageMillis) {
@@ -153,7 +191,9 @@ public final class JobLeases {
 
     private Stream<Job> rows() {
         return Jobs.unfinished(catalog).stream()
-                .filter(job -> LeasedKind.includes(job) && !LeasedKind.isStanding(job));
+                .filter(job ->
+                        LeasedKind.includes(job)
+                                && (takesStandingJobs || !LeasedKind.isStanding(job)));
     }
 
     private Optional<Job> rowOf(Worker worker) {

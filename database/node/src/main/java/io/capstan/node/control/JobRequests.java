@@ -8,6 +8,7 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobCodec;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.format.Feature;
@@ -105,7 +106,7 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
                     "job " + id + " is past the point at which it can stop; wait until it is done");
         Job next =
                 job.withState(wanted)
-                        .withDetail(job.needsDecision() ? "" : job.detail())
+                        .with(job.needsDecision() ? JobNote.NONE : job.note())
                         .updatedAt(now.hybrid());
         List<Mutation> mutations = new ArrayList<>(Jobs.store(next, now.hybrid()));
         Optional<TableCopy> copy = catalog.copies().of(job);

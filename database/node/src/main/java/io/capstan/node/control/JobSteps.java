@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Condition;
@@ -146,10 +147,10 @@ final class JobSteps {
 
     private void carryOut(Turn turn, Job job, JobStep step) {
         switch (step) {
-            case JobStep.Wait(String reason) -> {
+            case JobStep.Wait(JobNote reason) -> {
                 // The detail of a failing job says why it fails.
-                if (job.state() != Job.State.FAILING && !reason.equals(job.detail()))
-                    save(turn, job.withDetail(reason));
+                if (job.state() != Job.State.FAILING && !reason.equals(job.note()))
+                    save(turn, job.with(reason));
             }
             case JobStep.Call(ShardDescriptor shard, Operation operation) -> {
                 Request call = calls.toShard(turn.now(), shard, operation);

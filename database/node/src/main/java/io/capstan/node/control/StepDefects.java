@@ -2,6 +2,7 @@ package io.capstan.node.control;
 
 import io.capstan.core.Invariant;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -43,8 +44,9 @@ final class StepDefects {
                 .orElseGet(() ->
                         new JobStep.Wait(
                                 earlier == null
-                                        ? job.detail()
-                                        : "a step keeps failing with " + earlier.last()));
+                                        ? job.note()
+                                        : JobNote.of(
+                                                "a step keeps failing with " + earlier.last())));
     }
 
     /// Empty if the work has thrown, which counts against each of the `suspects`.
@@ -77,12 +79,12 @@ final class StepDefects {
         List<TableCopy> copies = catalog.copies().of(job).stream().toList();
         return new JobStep.Write(
                 job.withState(Job.State.PAUSED)
-                        .withDetail(
-                                Job.NEEDS_DECISION
-                                        + "a step failed twice with "
-                                        + defect
-                                        + "; try again with capstan job resume "
-                                        + job.id()),
+                        .with(
+                                JobNote.blocked(
+                                        "a step failed twice with "
+                                                + defect
+                                                + "; try again with capstan job resume "
+                                                + job.id())),
                 copies.stream()
                         .<Condition>map(copy -> SystemTableRequests.unchanged(catalog, copy.key()))
                         .toList(),

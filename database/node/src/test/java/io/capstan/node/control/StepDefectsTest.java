@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.JobStep;
@@ -24,7 +25,7 @@ class StepDefectsTest {
                     0,
                     0,
                     0,
-                    "",
+                    JobNote.of(""),
                     HybridTime.ZERO,
                     HybridTime.ZERO);
 
@@ -56,6 +57,6 @@ class StepDefectsTest {
     void aJobThatIsBeingUndoneKeepsItsDirection() {
         JobStep step = thirdStepOf(JOB.withState(Job.State.CANCELLING));
 
-        assertThat(((JobStep.Wait) step).reason()).contains("Java heap space");
+        assertThat(((JobStep.Wait) step).reason().text()).contains("Java heap space");
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.Standstills;
 import io.capstan.core.catalog.TableEntry;
@@ -97,7 +98,7 @@ class StandstillTest {
                         Bytes.EMPTY,
                         1,
                         checkpoint,
-                        "",
+                        JobNote.of(""),
                         StandingJob.Growth.NONE);
         var put = new Mutation.Put(sink.key(), StandingJob.CODEC.encode(sink));
         cluster.client.sendAsNode(
@@ -112,7 +113,7 @@ class StandstillTest {
 
     @Test
     void aRunnerThatHangsNeedNotReportItAndAnIdleOneIsNotBlamed() {
-        cluster.world.nodes().forEach(node -> node.host().jobLeases().standing().offer());
+        cluster.world.nodes().forEach(node -> node.host().jobLeases().takeStandingJobs());
         saveSink(1, StandingJob.Hold.NONE);
         assertThat(after(65).rows()).isEmpty();
         var hold =

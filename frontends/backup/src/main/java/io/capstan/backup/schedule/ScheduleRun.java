@@ -14,6 +14,7 @@ import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.JobRun;
 import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.catalog.BackupState;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.Standstills;
 import io.capstan.core.time.HybridTime;
@@ -160,8 +161,9 @@ final class ScheduleRun {
                                 HybridTime.max(state.last(), backups.intactUntil())),
                         hold);
         try {
-            if (!checkpoint.equals(run.job().checkpoint())) run.save(checkpoint, problem);
-            else run.waitsFor(problem);
+            if (!checkpoint.equals(run.job().checkpoint()))
+                run.save(checkpoint, JobNote.of(problem));
+            else run.waitsFor(JobNote.of(problem));
         } catch (CapstanException _) {
             // The earlier checkpoint is still true, and the next step saves a later one.
         }

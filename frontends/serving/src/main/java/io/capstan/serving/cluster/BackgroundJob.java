@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /// The work derives what is left from stored rows, and must be safe to run at two nodes at once
 /// ([JobLeases]). A run that calls none of [#batch], [#rest] and [#show] leaves no trace.
 public final class BackgroundJob implements JobLeases.Worker {
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration LEASE_POLL = Duration.ofSeconds(1);
     private static final int MAX_DEFECTS_IN_ROW = 2;
     private static final Duration DELAY_AFTER_DEFECTS = Duration.ofHours(1);
 
@@ -24,7 +24,7 @@ public final class BackgroundJob implements JobLeases.Worker {
         Promise<Boolean> run(BackgroundJob job);
     }
 
-    private final GatewayLoop loop;
+    private final JobLoop loop;
     private final JobLeases leases;
     private final LeasedKind kind;
     private final String description;
@@ -35,6 +35,7 @@ public final class BackgroundJob implements JobLeases.Worker {
     private boolean isScheduled;
     private boolean isFinished = true;
     private int defectsInRow;
+    private int retries;
     private long begunNanos;
     private long endedNanos;
     private long done;
@@ -43,11 +44,7 @@ public final class BackgroundJob implements JobLeases.Worker {
 
     /// `description` is the same at all nodes with this work. A run begins `delay` after a request.
     public BackgroundJob(
-            GatewayLoop loop,
-            JobLeases leases,
-            LeasedKind kind,
-            String description,
-            Duration delay) {
+            JobLoop loop, JobLeases leases, LeasedKind kind, String description, Duration delay) {
         this.loop = loop;
         this.leases = leases;
         this.kind = kind;
@@ -58,6 +55,16 @@ public final class BackgroundJob implements JobLeases.Worker {
     /// Makes sure that a run begins after this call. Runs never overlap.
     public void request(Work next) {
         work = next;
+        retries = 0;
+        schedule();
+    }
+
+    /// The run has made progress, so the next one follows after the shortest pause.
+    public void resetBackoff() {
+        retries = 0;
+    }
+
+    private void schedule() {
         isWanted = true;
         if (isScheduled) return;
         isScheduled = true;
@@ -80,7 +87,8 @@ public final class BackgroundJob implements JobLeases.Worker {
         isScheduled = false;
         isFinished |= nothingIsLeft;
         if (isWanted) request(work);
-        else if (!nothingIsLeft) cancelRetry = loop.schedule(RETRY_DELAY, () -> request(work));
+        else if (!nothingIsLeft)
+            cancelRetry = loop.schedule(kind.retryDelay(retries++), this::schedule);
     }
 
     /// Every node would meet the same rows, so what ended one node here would end them all.
@@ -112,7 +120,7 @@ public final class BackgroundJob implements JobLeases.Worker {
 
     private Promise<Nothing> awaitLease() {
         return Promise.until(() ->
-                leases.mustWait(this) ? loop.pause(RETRY_DELAY).map(_ -> false) : Promise.of(true));
+                leases.mustWait(this) ? loop.pause(LEASE_POLL).map(_ -> false) : Promise.of(true));
     }
 
     /// Says what the job does or waits for.

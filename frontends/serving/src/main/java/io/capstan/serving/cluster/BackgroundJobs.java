@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The [BackgroundJob]s of a gateway, by their descriptions.
+/// The [BackgroundJob]s of a front end, by their descriptions.
 public final class BackgroundJobs {
     /// Long enough for the end of a job to be stored.
     private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
 
-    private final GatewayLoop loop;
+    private final JobLoop loop;
     private final JobLeases leases;
     private final SortedMap<String, BackgroundJob> jobs = new TreeMap<>();
 
-    public BackgroundJobs(GatewayLoop loop, JobLeases leases) {
+    public BackgroundJobs(JobLoop loop, JobLeases leases) {
         this.loop = loop;
         this.leases = leases;
     }

@@ -10,6 +10,7 @@ import io.capstan.client.net.job.StandingWork;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.consistency.ReadPosition;
@@ -96,7 +97,7 @@ record JobCalls(JobNode node, StandingWork work, String user, JobCall call) {
                         Bytes.EMPTY,
                         0,
                         StandingJob.Checkpoint.NONE,
-                        "",
+                        JobNote.NONE,
                         StandingJob.Growth.NONE);
         require(
                 stored().add(defined(job))
@@ -135,7 +136,7 @@ record JobCalls(JobNode node, StandingWork work, String user, JobCall call) {
                                         .get()
                                         .seal(before.secretName(), call.secret())
                                         .encode());
-        return job.with(work.prepare(job, node.secretOf(job)), "");
+        return job.with(work.prepare(job, node.secretOf(job)), JobNote.NONE);
     }
 
     private void control(ControlJob.Action action) {
@@ -183,7 +184,7 @@ record JobCalls(JobNode node, StandingWork work, String user, JobCall call) {
                                     Bytes.EMPTY,
                                     job.checkpoint().reached(),
                                     job.checkpoint().hold()),
-                            job.problem());
+                            job.note());
         Job row = listed.stream().filter(job::isListedAs).findFirst().orElse(null);
         if (row == null) return new StandingJobs.Status(shown, 0, false, "");
         return new StandingJobs.Status(

@@ -1,5 +1,6 @@
 package io.capstan.serving.job;
 
+import io.capstan.client.net.ClientRuntime;
 import io.capstan.client.net.job.JobCall;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.StandingWork;
@@ -10,7 +11,12 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.OutcomeCodec;
-import io.capstan.node.control.StandingLeases;
+import io.capstan.node.control.JobLeases;
+import io.capstan.node.control.StandingLease;
+import io.capstan.node.control.job.LeasedKind;
+import io.capstan.serving.cluster.BackgroundJob;
+import io.capstan.serving.cluster.BackgroundJobs;
+import io.capstan.serving.cluster.JobLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,32 +24,52 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Runs the standing jobs whose leases this node has. It looks only at the node's copy of the
-/// catalog, so without jobs it makes no request.
+/// Requests a [BackgroundJob] for each standing job whose lease this node has. It looks only at the
+/// node's copy of the catalog, so without jobs it makes no request.
 ///
 /// Invariant: at one node, two runs of a job's name never overlap.
 public final class StandingJobService {
     private static final Duration INTERVAL = Duration.ofMillis(500);
     private static final long MEASUREMENT_PAUSE_NANOS = 10_000_000_000L;
 
+    private record ClientLoop(ClientRuntime runtime, Consumer<Throwable> onDefect)
+            implements JobLoop {
+        @Override
+        public long monotonicNanos() {
+            return runtime.monotonicNanos();
+        }
+
+        @Override
+        public Runnable schedule(Duration delay, Runnable task) {
+            return runtime.schedule(delay, task);
+        }
+
+        @Override
+        public void reportDefect(Throwable defect) {
+            onDefect.accept(defect);
+        }
+    }
+
     private final JobNode node;
-    private final StandingLeases leases;
+    private final BackgroundJobs jobs;
+    private final JobLeases leases;
     private final Consumer<Throwable> onDefect;
     private final Map<String, StandingWork> kinds = new TreeMap<>();
-    private final Map<Bytes, LeasedRunner> runners = new TreeMap<>();
-    private volatile List<StandingLeases.Lease> known = List.of();
+    private final Map<Bytes, FencedRun> runs = new TreeMap<>();
+    private volatile List<StandingLease> known = List.of();
     private volatile long nextMeasurementNanos = Long.MIN_VALUE;
     private boolean isStopped;
 
     /// The node's client must run on the host's loop.
     public StandingJobService(
             JobNode node,
-            StandingLeases leases,
+            JobLeases leases,
             List<StandingWork> works,
             Consumer<Throwable> onDefect) {
         this.node = node;
         this.leases = leases;
         this.onDefect = onDefect;
+        jobs = new BackgroundJobs(new ClientLoop(node.client().runtime(), onDefect), leases);
         works.forEach(work -> kinds.put(work.kind(), work));
     }
 
@@ -51,7 +77,7 @@ public final class StandingJobService {
         node.client()
                 .runtime()
                 .execute(() -> {
-                    leases.offer();
+                    leases.takeStandingJobs();
                     supervise();
                 });
     }
@@ -59,25 +85,25 @@ public final class StandingJobService {
     private synchronized void supervise() {
         if (isStopped) return;
         var _ = node.client().runtime().schedule(INTERVAL, this::supervise);
-        known = leases.all();
-        runners.values().removeIf(LeasedRunner::hasEnded);
+        known = leases.standing();
+        runs.values().removeIf(FencedRun::hasEnded);
         Map<Bytes, StandingJob> mine = new TreeMap<>();
-        for (StandingLeases.Lease lease : known) {
+        for (StandingLease lease : known) {
             StandingWork work = kinds.get(lease.job().kind());
             if (work == null || lease.isPaused()) continue;
             work.observe(lease.job());
             if (!lease.isMine()) continue;
             mine.put(lease.job().key(), lease.job());
-            runners.computeIfAbsent(lease.job().key(), _ -> startRunner(work, lease));
+            runs.computeIfAbsent(lease.job().key(), _ -> request(work, lease));
         }
-        runners.forEach((key, runner) -> runner.follow(Optional.ofNullable(mine.get(key))));
+        runs.forEach((key, run) -> run.follow(Optional.ofNullable(mine.get(key))));
         if (node.client().runtime().monotonicNanos() >= nextMeasurementNanos) measureHolds();
     }
 
     private void measureHolds() {
         List<HeldBytes> due =
                 known.stream()
-                        .filter(StandingLeases.Lease::isMine)
+                        .filter(StandingLease::isMine)
                         .map(lease -> new HeldBytes(node.client(), lease.job()))
                         .filter(HeldBytes::isDue)
                         .toList();
@@ -94,15 +120,14 @@ public final class StandingJobService {
                 });
     }
 
-    private LeasedRunner startRunner(StandingWork work, StandingLeases.Lease lease) {
-        var runner =
-                new LeasedRunner(node, work, lease.job(), lease.listed().orElseThrow(), onDefect);
-        node.threads().execute(runner::runUntilStopped);
-        return runner;
+    private FencedRun request(StandingWork work, StandingLease lease) {
+        var run = new FencedRun(node, work, lease.job(), lease.listed().orElseThrow(), onDefect);
+        jobs.request(LeasedKind.of(work.kind()), lease.job().description(), run::start);
+        return run;
     }
 
     /// All jobs of the cluster as this node knew them a moment ago; from any thread.
-    public List<StandingLeases.Lease> known() {
+    public List<StandingLease> known() {
         return known;
     }
 
@@ -130,6 +155,6 @@ public final class StandingJobService {
     /// No run saves afterwards.
     public synchronized void stop() {
         isStopped = true;
-        runners.values().forEach(runner -> runner.follow(Optional.empty()));
+        runs.values().forEach(run -> run.follow(Optional.empty()));
     }
 }

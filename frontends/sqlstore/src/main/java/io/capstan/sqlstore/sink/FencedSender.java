@@ -3,6 +3,7 @@ package io.capstan.sqlstore.sink;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.client.net.job.JobRun;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.format.Feature;
 import java.time.Duration;
@@ -94,7 +95,7 @@ final class FencedSender implements AutoCloseable {
                 }
                 close();
                 // This ends a runner that was fenced, before it fences its successor in turn.
-                save(run.job().checkpoint(), String.valueOf(failure.getMessage()));
+                save(run.job().checkpoint(), failure.note());
                 run.sleep(Duration.ofMillis(Math.max(pause, failure.retryAfter.toMillis())));
             }
         }
@@ -116,11 +117,11 @@ final class FencedSender implements AutoCloseable {
         }
         if (batch.isEmpty()) return;
         while (runtime.monotonicNanos() >= leaseEndNanos)
-            save(run.job().checkpoint(), run.job().problem());
+            save(run.job().checkpoint(), run.job().note());
         target.send(batchNumber, batch);
     }
 
-    void save(StandingJob.Checkpoint checkpoint, String problem) {
+    void save(StandingJob.Checkpoint checkpoint, JobNote problem) {
         long begunNanos = runtime.monotonicNanos();
         run.save(withPartitions(checkpoint), problem);
         leaseEndNanos = begunNanos + LEASE.toNanos();

@@ -2,6 +2,7 @@ package io.capstan.sqlstore.sink;
 
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.JobRun;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.memory.MemoryAccount;
 import io.capstan.kernel.memory.NodeMemory;
@@ -66,7 +67,7 @@ final class SinkRun implements AutoCloseable {
     void deliver() {
         if (!start.sender().isEmpty() && !start.sender().equals(process))
             sender.outwaitFormerRunner();
-        save(run.job().problem());
+        save(run.job().note());
         resumeTables();
         checkpointAtMillis = nowMillis() + 4 * ROUND_MILLIS;
         for (long pause = 1; ; run.sleep(Duration.ofMillis(pause))) {
@@ -116,7 +117,7 @@ final class SinkRun implements AutoCloseable {
                 tables.stream()
                         .flatMap(table -> table.problem(run.job().name()).stream())
                         .findFirst()
-                        .orElse(""));
+                        .orElse(JobNote.NONE));
         checkpointAtMillis = nowMillis() + CHECKPOINT_MILLIS;
         if (!sink.resolvedInterval().isZero()) announceResolved();
         resumeTables();
@@ -134,7 +135,7 @@ final class SinkRun implements AutoCloseable {
         tables.forEach(table -> table.resume(sender::add));
     }
 
-    private void save(String problem) {
+    private void save(JobNote problem) {
         var progress =
                 new SinkProgress(
                         sink.database(),

@@ -2,7 +2,7 @@ package io.capstan.sqlstore.sink;
 
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
-import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.time.HybridTime;
@@ -188,22 +188,22 @@ final class SinkTable implements AutoCloseable {
         return Optional.of(SinkMessage.resolved(topic, resolved));
     }
 
-    Optional<String> problem(String sinkName) {
-        if (feed != null) return feed.obstacle();
+    Optional<JobNote> problem(String sinkName) {
+        if (feed != null) return feed.obstacle().map(JobNote::of);
         if (position.stage() != Stage.STOPPED) return Optional.empty();
         return Optional.of(
-                Job.NEEDS_DECISION
-                        + "table "
-                        + position.table()
-                        + " has stopped ("
-                        + position.text()
-                        + "); send it anew with: capstan sink resync "
-                        + sinkName
-                        + ", or remove it with: capstan sink alter "
-                        + sinkName
-                        + " --remove-table '"
-                        + position.table()
-                        + "'");
+                JobNote.blocked(
+                        "table "
+                                + position.table()
+                                + " has stopped ("
+                                + position.text()
+                                + "); send it anew with: capstan sink resync "
+                                + sinkName
+                                + ", or remove it with: capstan sink alter "
+                                + sinkName
+                                + " --remove-table '"
+                                + position.table()
+                                + "'"));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.capstan.sqlstore.sink;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.StandingJob;
 import java.time.Duration;
 import java.util.List;
@@ -16,14 +17,24 @@ public interface SinkTarget extends AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         final Duration retryAfter;
+        private final boolean isBlocked;
 
         public Failure(String message) {
-            this(message, Duration.ZERO);
+            this(JobNote.of(message));
         }
 
-        public Failure(String message, Duration retryAfter) {
-            super(message);
+        public Failure(JobNote note) {
+            this(note, Duration.ZERO);
+        }
+
+        public Failure(JobNote note, Duration retryAfter) {
+            super(note.text());
+            isBlocked = note.isBlocked();
             this.retryAfter = retryAfter;
+        }
+
+        public JobNote note() {
+            return new JobNote(String.valueOf(getMessage()), isBlocked);
         }
     }
 
@@ -32,7 +43,7 @@ public interface SinkTarget extends AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         public TooLarge(String message) {
-            super(message);
+            super(JobNote.blocked(message));
         }
     }
 

@@ -3,7 +3,6 @@ package io.capstan.sqlstore.sink;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.job.StandingJobs;
-import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.Standstills;
 import io.capstan.core.consistency.Durations;
@@ -42,7 +41,7 @@ public record SinkView(StandingJobs.Status status, long nowMillis, Optional<Inst
 
     public String state() {
         if (status.isPaused()) return "paused";
-        if (status.job().detail().startsWith(Job.NEEDS_DECISION)) return "blocked";
+        if (status.job().listedNote().isBlocked()) return "blocked";
         if (stalledSince.isPresent()) return "stalled";
         return status.job().detail().isEmpty() ? "running" : "waiting";
     }

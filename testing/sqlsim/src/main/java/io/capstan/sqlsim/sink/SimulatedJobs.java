@@ -10,7 +10,7 @@ import io.capstan.core.access.Permissions;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.secret.SecretKeys;
-import io.capstan.node.control.StandingLeases;
+import io.capstan.node.control.JobLeases;
 import io.capstan.serving.job.StandingJobService;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sqlsim.process.SqlProcess;
@@ -29,7 +29,7 @@ public final class SimulatedJobs {
 
     private final SqlProcess process;
     private final String name;
-    private final StandingLeases leases;
+    private final JobLeases leases;
     private final List<Kind> kinds;
     private final Consumer<Throwable> onDefect;
 
@@ -41,7 +41,7 @@ public final class SimulatedJobs {
         this.kinds = kinds;
         this.onDefect = onDefect;
         name = node.name();
-        leases = node.host().jobLeases().standing();
+        leases = node.host().jobLeases();
         service = start();
     }
 

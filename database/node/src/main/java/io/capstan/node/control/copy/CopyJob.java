@@ -90,7 +90,7 @@ public final class CopyJob implements JobKind {
     @Override
     public JobStep next(Job job, JobContext context) {
         TableCopy copy = catalog.copies().of(job).orElse(null);
-        if (copy == null) return new JobStep.Wait(job.detail());
+        if (copy == null) return new JobStep.Wait(job.note());
         Optional<String> failure = failure(job, copy);
         if (failure.isPresent()) return store(job.failing(failure.get()), copy.at(Stage.COPYING));
         Run run = runs.get(job.id());
@@ -107,7 +107,7 @@ public final class CopyJob implements JobKind {
         return catalog.copies()
                 .of(job)
                 .map(copy -> new CopyRows(catalog).cancel(job.cancelled(), copy))
-                .orElseGet(() -> new JobStep.Wait(job.detail()));
+                .orElseGet(() -> new JobStep.Wait(job.note()));
     }
 
     private Optional<String> failure(Job job, TableCopy copy) {
@@ -123,7 +123,7 @@ public final class CopyJob implements JobKind {
 
     private JobStep takeOver(Job job, TableCopy copy, HybridTime now) {
         if (copy.stage() == Stage.FENCED) return store(job, copy.at(Stage.COPYING));
-        if (!now.isAfter(Checkpoint.of(job).leaseEnd())) return new JobStep.Wait(job.detail());
+        if (!now.isAfter(Checkpoint.of(job).leaseEnd())) return new JobStep.Wait(job.note());
         String missing = unconfirmed(copy);
         if (job.data().isEmpty() && copy.keepsDeletions() && !missing.isEmpty())
             return new JobStep.Wait("waits for " + missing + " to keep the table's deletions");
@@ -143,7 +143,7 @@ public final class CopyJob implements JobKind {
         }
         if (context.sinceUpdate(job).toMillis() < CHECKPOINT_MILLIS
                 && !run.copier.needsCheckpoint(Checkpoint.of(job)))
-            return new JobStep.Wait(job.detail());
+            return new JobStep.Wait(job.note());
         Job next = withCheckpoint(job, run, now);
         String waitsFor = obstacle.or(run.copier::obstacle).orElse(run.lastFailure);
         return new JobStep.Write(
@@ -183,7 +183,7 @@ public final class CopyJob implements JobKind {
         String missing = unconfirmed(copy);
         if (!missing.isEmpty())
             return millis < MAX_CONFIRMATION_MILLIS
-                    ? new JobStep.Wait(job.detail())
+                    ? new JobStep.Wait(job.note())
                     : lift(job, copy, run, context, missing + " to drain the table");
         Optional<HybridTime> complete = run.copier.lastRound(context.now()).completeAt();
         if (complete.isPresent())
@@ -195,7 +195,7 @@ public final class CopyJob implements JobKind {
                             copy,
                             complete.get());
         return millis < MAX_FENCE_MILLIS && !run.copier.needsCheckpoint(Checkpoint.of(job))
-                ? new JobStep.Wait(job.detail())
+                ? new JobStep.Wait(job.note())
                 : lift(job, copy, run, context, "the last rows");
     }
 

@@ -105,7 +105,7 @@ public final class DirectoryJob implements JobKind {
         Optional<NewJob> step = plan.nextJob();
         if (step.isPresent()) return start(next, step.get());
         if (plan.stepsLeft() > 0 || !plan.isFree())
-            return next.equals(job) ? new JobStep.Wait(job.detail()) : JobStep.save(next);
+            return next.equals(job) ? new JobStep.Wait(job.note()) : JobStep.save(next);
         return transfers
                 ? transfer(next.atStep(TRANSFERRED), plan, context)
                 : finish(next, plan.shard.shard(), context.catalog());

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Condition;
@@ -97,7 +98,7 @@ public final class DrainJob implements JobKind, JobSource {
                         left.stream()
                                 .filter(shard -> !NodeStates.shrinksWithout(catalog, shard, node))
                                 .toList());
-        return moves.step(job, left.size(), why -> "waiting: " + why.text());
+        return moves.step(job, left.size(), why -> JobNote.of("waiting: " + why.text()));
     }
 
     /// The moves that have begun finish by themselves.

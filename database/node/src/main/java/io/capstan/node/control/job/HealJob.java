@@ -3,6 +3,7 @@ package io.capstan.node.control.job;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
@@ -77,14 +78,14 @@ public final class HealJob implements JobKind, JobSource {
         Optional<String> outage = outage(context);
         if (outage.isPresent())
             return new JobStep.Wait(
-                    Job.NEEDS_DECISION + outage.get() + "; " + wayOutOfOutage(moves, name));
+                    JobNote.blocked(outage.get() + "; " + wayOutOfOutage(moves, name)));
         return moves.step(
                 job,
                 left.size(),
                 why ->
                         why.decision(name)
-                                .map(Job.NEEDS_DECISION::concat)
-                                .orElse("waiting: " + why.text()));
+                                .map(JobNote::blocked)
+                                .orElse(JobNote.of("waiting: " + why.text())));
     }
 
     private Optional<String> whyNeedless(NodeId node, JobContext context) {

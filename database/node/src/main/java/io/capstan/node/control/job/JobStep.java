@@ -1,6 +1,7 @@
 package io.capstan.node.control.job;
 
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
@@ -11,7 +12,11 @@ import java.util.List;
 /// row is unchanged, so none of them overtakes a pause or a cancellation.
 public sealed interface JobStep {
     /// Does nothing but show the reason, which may be empty, as the job's detail.
-    record Wait(String reason) implements JobStep {}
+    record Wait(JobNote reason) implements JobStep {
+        public Wait(String reason) {
+            this(JobNote.of(reason));
+        }
+    }
 
     /// Sends one request to a shard; [JobContext#lastOutcome] has its outcome afterwards. If the
     /// answer names an epoch, the next step waits until the catalog shows that epoch.

@@ -23,6 +23,9 @@ public enum LeasedKind {
     BACKUP(0, Duration.ZERO);
 
     private static final Duration MAX_REST = Duration.ofSeconds(2);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final long MIN_BACKOFF_MILLIS = 500;
+    private static final long MAX_BACKOFF_MILLIS = 15_000;
 
     private final int restPerBatchTime;
 
@@ -37,6 +40,21 @@ public enum LeasedKind {
     /// The pacing rule. Batches take longer in a busy cluster, so the job then rests longer too.
     public Duration restAfter(long batchNanos) {
         return Duration.ofNanos(Math.clamp(batchNanos * restPerBatchTime, 0, MAX_REST.toNanos()));
+    }
+
+    /// The pause before the next run, after so many retries without progress. Jobs that call other
+    /// systems back off.
+    public Duration retryDelay(int retries) {
+        if (this != SINK && this != BACKUP) return RETRY_DELAY;
+        return Duration.ofMillis(
+                (long)
+                        Math.min(
+                                Math.scalb((double) MIN_BACKOFF_MILLIS, retries),
+                                (double) MAX_BACKOFF_MILLIS));
+    }
+
+    public static LeasedKind of(String word) {
+        return valueOf(word.toUpperCase(Locale.ROOT));
     }
 
     public Duration listedAfter() {

@@ -1,6 +1,7 @@
 package io.capstan.node.control.job;
 
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
@@ -86,11 +87,13 @@ public final class MovesOffNode {
 
     /// Why nothing moves; empty if a move is in progress or can start.
     public String standstill() {
-        return standstill(Obstacle::text);
+        return standstill(why -> JobNote.of(why.text())).text();
     }
 
-    private String standstill(Function<Obstacle, String> describe) {
-        return running > 0 || !moves.isEmpty() ? "" : obstacle().map(describe).orElse("");
+    private JobNote standstill(Function<Obstacle, JobNote> describe) {
+        return running > 0 || !moves.isEmpty()
+                ? JobNote.NONE
+                : obstacle().map(describe).orElse(JobNote.NONE);
     }
 
     /// The most serious obstacle of any shard.
@@ -99,14 +102,14 @@ public final class MovesOffNode {
     }
 
     /// Starts the moves, and stores the progress of the job that has `left` shards to move.
-    JobStep step(Job job, int left, Function<Obstacle, String> describe) {
-        String detail = standstill(describe);
+    JobStep step(Job job, int left, Function<Obstacle, JobNote> describe) {
+        JobNote note = standstill(describe);
         long total = Math.max(job.total(), job.done() + left);
-        Job next = job.withProgress(total - left, total).withDetail(detail);
+        Job next = job.withProgress(total - left, total).with(note);
         if (!moves.isEmpty())
             return new JobStep.Start(
                     next, moves.stream().map(move -> jobOf(move, job.id())).toList());
-        return next.equals(job) ? new JobStep.Wait(detail) : JobStep.save(next);
+        return next.equals(job) ? new JobStep.Wait(note) : JobStep.save(next);
     }
 
     public NewJob jobOf(Move move, long parent) {

@@ -2,6 +2,7 @@ package io.capstan.node.control.job;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -60,7 +61,7 @@ public record NewJob(
                 0,
                 0,
                 0,
-                "",
+                JobNote.NONE,
                 now,
                 now);
     }

@@ -1,7 +1,7 @@
 package io.capstan.client.net.job;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.StandingJob;
 import java.time.Duration;
 
@@ -18,7 +18,7 @@ public interface JobRun {
         private static final long serialVersionUID = 1L;
 
         public NeedsDecision(String message) {
-            super(Job.NEEDS_DECISION + message);
+            super(message);
         }
     }
 
@@ -29,13 +29,13 @@ public interface JobRun {
     Bytes secret();
 
     /// If it returns, no later run had begun when it was called. All users can read `problem`.
-    void save(StandingJob.Checkpoint checkpoint, String problem);
+    void save(StandingJob.Checkpoint checkpoint, JobNote problem);
 
     default void save(StandingJob.Checkpoint checkpoint) {
-        save(checkpoint, "");
+        save(checkpoint, JobNote.NONE);
     }
 
-    void waitsFor(String problem);
+    void waitsFor(JobNote problem);
 
     /// Throws [Stopped] if this node knows that the run is over. So do the methods that wait.
     void check();

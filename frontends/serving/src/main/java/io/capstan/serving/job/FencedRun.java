@@ -1,5 +1,6 @@
 package io.capstan.serving.job;
 
+import io.capstan.client.Promise;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.job.JobNode;
@@ -7,21 +8,23 @@ import io.capstan.client.net.job.JobRun;
 import io.capstan.client.net.job.StandingWork;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.secret.SecretUnavailable;
 import io.capstan.core.time.HybridTime;
+import io.capstan.serving.cluster.BackgroundJob;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/// The thread that runs a job again and again while its node has the lease.
+/// The work of a standing job under one lease, which a [BackgroundJob] runs again and again.
 ///
 /// Invariant: a run saves only while the job's row has the run's number.
-final class LeasedRunner implements JobRun {
-    private static final long MIN_PAUSE_MILLIS = 500;
-    private static final long MAX_PAUSE_MILLIS = 15_000;
+final class FencedRun implements JobRun {
+
     private static final long CHECK_NANOS = 250_000_000;
 
     /// The rest of a longer problem is cut off.
@@ -35,10 +38,10 @@ final class LeasedRunner implements JobRun {
     private volatile StandingJob job;
     private volatile long newestRun;
     private volatile boolean isStopped;
-    private volatile boolean hasEnded;
+    private boolean isOnThread;
     private boolean hasClaimed;
 
-    LeasedRunner(
+    FencedRun(
             JobNode node,
             StandingWork work,
             StandingJob job,
@@ -52,43 +55,62 @@ final class LeasedRunner implements JobRun {
         stored = new StoredJobs(node.client());
     }
 
-    void runUntilStopped() {
+    /// Runs the work once, on a thread of its own. Gives whether it must not run again.
+    Promise<Boolean> start(BackgroundJob runner) {
+        if (hasEnded()) return Promise.of(true);
+        HybridTime before = job.checkpoint().reached();
+        Promise<Boolean> ended = new Promise<>();
+        isOnThread = true;
+        node.threads()
+                .execute(() ->
+                        runThen(() -> {
+                            isOnThread = false;
+                            if (!hasClaimed || job.checkpoint().reached().isAfter(before))
+                                runner.resetBackoff();
+                            ended.complete(hasEnded());
+                        }));
+        return ended;
+    }
+
+    private void runThen(Runnable onLoop) {
         try {
-            for (long pause = MIN_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
-                HybridTime before = job.checkpoint().reached();
-                runOnce().filter(_ -> hasClaimed).ifPresent(this::report);
-                if (!hasClaimed || job.checkpoint().reached().isAfter(before))
-                    pause = MIN_PAUSE_MILLIS;
-                sleep(Duration.ofMillis(pause));
-            }
+            runOnce().filter(_ -> hasClaimed).ifPresent(this::report);
         } catch (Stopped _) {
-            // The service starts another runner if this node still has the lease.
+            // The service begins anew if this node still has the lease.
+            isStopped = true;
         } finally {
-            hasEnded = true;
+            returnToLoop(onLoop);
+        }
+    }
+
+    private void returnToLoop(Runnable task) {
+        try {
+            node.client().runtime().execute(task);
+        } catch (RejectedExecutionException _) {
+            // The node has stopped.
         }
     }
 
     /// Returns the problem that has ended the run.
-    private Optional<String> runOnce() {
+    private Optional<JobNote> runOnce() {
         try {
             claim();
             work.run(this);
             return Optional.empty();
         } catch (Stopped stopped) {
             throw stopped;
-        } catch (NeedsDecision problem) {
-            return Optional.ofNullable(problem.getMessage());
-        } catch (SecretUnavailable problem) {
-            return Optional.of(Job.NEEDS_DECISION + problem.getMessage());
+        } catch (NeedsDecision | SecretUnavailable problem) {
+            return Optional.of(JobNote.blocked(String.valueOf(problem.getMessage())));
         } catch (CapstanException failure) {
             return Optional.of(
-                    (failure.is(ErrorCode.PERMISSION_DENIED) ? Job.NEEDS_DECISION : "")
-                            + failure.getMessage());
+                    new JobNote(
+                            String.valueOf(failure.getMessage()),
+                            failure.is(ErrorCode.PERMISSION_DENIED)));
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError defect) {
             check();
             onDefect.accept(defect);
             return Optional.of(
-                    Job.NEEDS_DECISION + "an internal error is in the log of " + node.name());
+                    JobNote.blocked("an internal error is in the log of " + node.name()));
         }
     }
 
@@ -115,7 +137,7 @@ final class LeasedRunner implements JobRun {
                 .orElseThrow(Stopped::new);
     }
 
-    private void report(String problem) {
+    private void report(JobNote problem) {
         try {
             waitsFor(problem);
         } catch (CapstanException _) {
@@ -134,20 +156,23 @@ final class LeasedRunner implements JobRun {
     }
 
     @Override
-    public void save(StandingJob.Checkpoint checkpoint, String problem) {
+    public void save(StandingJob.Checkpoint checkpoint, JobNote problem) {
         change(row -> row.with(checkpoint, shortened(problem)));
     }
 
     /// It keeps the stored checkpoint, which is later than the known one after a save with an
     /// unknown outcome.
     @Override
-    public void waitsFor(String problem) {
-        if (!shortened(problem).equals(job.problem()))
+    public void waitsFor(JobNote problem) {
+        if (!shortened(problem).equals(job.note()))
             change(row -> row.with(row.checkpoint(), shortened(problem)));
     }
 
-    private static String shortened(String problem) {
-        return problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_LENGTH));
+    private static JobNote shortened(JobNote problem) {
+        String text = problem.text();
+        return new JobNote(
+                text.substring(0, Math.min(text.length(), MAX_PROBLEM_LENGTH)),
+                problem.isBlocked());
     }
 
     private void change(UnaryOperator<StandingJob> edit) {
@@ -162,7 +187,11 @@ final class LeasedRunner implements JobRun {
 
     @Override
     public void check() {
-        if (isStopped || newestRun > job.run()) throw new Stopped();
+        if (isDisplaced()) throw new Stopped();
+    }
+
+    private boolean isDisplaced() {
+        return isStopped || newestRun > job.run();
     }
 
     @Override
@@ -180,7 +209,8 @@ final class LeasedRunner implements JobRun {
                 .ifPresentOrElse(its -> newestRun = its.run(), () -> isStopped = true);
     }
 
+    /// Once true, it stays so. Only for the event loop.
     boolean hasEnded() {
-        return hasEnded;
+        return !isOnThread && isDisplaced();
     }
 }
