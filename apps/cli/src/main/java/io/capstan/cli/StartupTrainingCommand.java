@@ -8,11 +8,10 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.policy.AccessMode;
-import io.capstan.core.policy.Frontend;
 import io.capstan.server.local.LocalCluster;
 import io.capstan.server.port.PortFailure;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.verify.live.soak.MixedLoad;
+import io.capstan.verify.live.wire.Frontend;
 import io.capstan.verify.live.wire.SqlSession;
 import io.capstan.verify.live.wire.WireFailure;
 import java.io.IOException;
@@ -94,10 +93,14 @@ final class StartupTrainingCommand implements Callable<Integer> {
         Map<Frontend, List<Address>> ports = new EnumMap<>(Frontend.class);
         List<Address> sqlPorts = cluster.sqlAddresses().stream().map(Address::parse).toList();
         ports.put(Frontend.SQL, sqlPorts);
-        for (GatewayKind kind : GatewayKind.values())
-            ports.put(
-                    Frontend.valueOf(kind.name()),
-                    cluster.gatewayAddresses(kind).stream().map(Address::parse).toList());
+        for (Frontend frontend : Frontend.values())
+            frontend.gateway()
+                    .ifPresent(kind ->
+                            ports.put(
+                                    frontend,
+                                    cluster.gatewayAddresses(kind).stream()
+                                            .map(Address::parse)
+                                            .toList()));
         try (var sql =
                         new SqlSession(
                                 sqlPorts.getFirst(), AccessMode.DEFAULT, Duration.ofMinutes(1));

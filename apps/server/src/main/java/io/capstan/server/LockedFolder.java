@@ -5,6 +5,7 @@ import io.capstan.kernel.port.Disk;
 import io.capstan.kernel.port.KvStore;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.node.recovery.StoppedFolder;
+import io.capstan.server.gateway.GatewayCode;
 import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.disk.FileDisk;
@@ -78,7 +79,7 @@ public final class LockedFolder implements StoppedFolder, AutoCloseable {
 
     @Override
     public ShardPrograms programs() {
-        return GatewayPrograms.all();
+        return GatewayCode.allPrograms();
     }
 
     @Override

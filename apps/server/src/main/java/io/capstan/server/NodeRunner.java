@@ -1,5 +1,6 @@
 package io.capstan.server;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.catalog.NodeEntry;
@@ -25,6 +26,7 @@ import io.capstan.server.bootstrap.BootstrapRunner;
 import io.capstan.server.bootstrap.JoinVerifier;
 import io.capstan.server.diagnostics.DiagnosticPages;
 import io.capstan.server.diagnostics.HistoryRecorder;
+import io.capstan.server.gateway.GatewayCode;
 import io.capstan.server.job.NodeJobs;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.ReaderThreads;
@@ -49,7 +51,6 @@ import io.capstan.server.secret.NodeSecrets;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.server.telemetry.Telemetry;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sql.execution.ScanProgramRunner;
 import io.capstan.storage.log.NodeLog;
 import java.net.InetSocketAddress;
@@ -201,7 +202,7 @@ public final class NodeRunner implements AutoCloseable {
                             readers,
                             clock,
                             new SystemEntropy(),
-                            GatewayPrograms.all(),
+                            GatewayCode.allPrograms(),
                             memory,
                             loops.forTurns());
             NodeMetrics metrics = telemetry.metrics();

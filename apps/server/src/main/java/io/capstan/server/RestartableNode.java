@@ -1,12 +1,12 @@
 package io.capstan.server;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.kernel.port.KvStore;
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.server.admin.ConsoleHandler;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.network.FaultyNetwork;
 import io.capstan.server.port.store.StoreReopenRequired;
-import io.capstan.serving.cluster.GatewayKind;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.capstan.dynamo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.dynamo.program.DynamoPrograms;
 import io.capstan.dynamo.request.Input;
@@ -10,7 +11,6 @@ import io.capstan.dynamo.value.ValueJson;
 import io.capstan.json.Json;
 import io.capstan.json.JsonText;
 import io.capstan.kernel.program.ShardPrograms;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.http.Header;
 import io.capstan.sim.gateway.GatewayCluster;
 import io.capstan.sim.gateway.HttpCall;

@@ -2,6 +2,7 @@ package io.capstan.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.etcd.keyspace.KeyspaceProgram;
 import io.capstan.etcd.message.Auth;
@@ -15,7 +16,6 @@ import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
 import io.capstan.etcd.message.Watch.WatchResponse;
 import io.capstan.kernel.program.ShardPrograms;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.disk.SimDisk;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.GatewayCluster;

@@ -3,6 +3,7 @@ package io.capstan.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.RequestFailure;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
@@ -17,7 +18,6 @@ import io.capstan.etcd.space.SpaceLimits;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayCluster;
 import io.capstan.sim.gateway.HttpCall;
 import io.capstan.sim.world.World;

@@ -1,12 +1,12 @@
 package io.capstan.redis;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.redis.program.DatabaseProgram;
 import io.capstan.redis.session.RedisNode;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.RemoteClient;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.GatewaySession;
 

@@ -1,5 +1,6 @@
 package io.capstan.redis;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.kernel.program.ShardPrograms;
@@ -8,7 +9,6 @@ import io.capstan.redis.resp.ReplyReader;
 import io.capstan.redis.resp.RespWriter;
 import io.capstan.redis.resp.Texts;
 import io.capstan.serving.cluster.ClusterView;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.GatewayCluster;
 import io.capstan.sim.gateway.TcpClient;

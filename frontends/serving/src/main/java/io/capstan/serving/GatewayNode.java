@@ -1,12 +1,12 @@
 package io.capstan.serving;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.BackgroundJobs;
 import io.capstan.serving.cluster.Backpressure;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.cluster.ClusterView;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.serving.session.User;
 

@@ -45,7 +45,7 @@ record CatalogFiles(CapstanClient client, Bundle bundle) {
             ClusterSettings settings = ClusterJobs.settings(catalog);
             add(
                     "settings",
-                    List.of(ClusterSetting.values()),
+                    ClusterSetting.all(),
                     setting ->
                             new JsonObject()
                                     .put("name", setting.settingName())

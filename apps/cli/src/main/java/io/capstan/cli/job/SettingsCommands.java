@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,13 +58,13 @@ public final class SettingsCommands {
 
         private static List<String> lines(ClusterSettings settings) {
             TextTable rows = new TextTable("SETTING", "VALUE", "MEANING");
-            for (ClusterSetting each : ClusterSetting.values())
+            for (ClusterSetting each : ClusterSetting.all())
                 rows.row(each.settingName(), settings.text(each), each.meaning());
             return rows.lines();
         }
 
         private static List<String> json(ClusterSettings settings) {
-            return Stream.of(ClusterSetting.values())
+            return ClusterSetting.all().stream()
                     .map(each ->
                             new JsonObject()
                                     .put("setting", each.settingName())

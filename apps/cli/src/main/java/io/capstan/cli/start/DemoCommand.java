@@ -34,7 +34,7 @@ import io.capstan.server.local.LocalRegions;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.telemetry.AsyncLogHandler;
 import io.capstan.server.telemetry.LogFormat;
-import io.capstan.serving.cluster.GatewayKind;
+import io.capstan.client.gateway.GatewayKind;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;

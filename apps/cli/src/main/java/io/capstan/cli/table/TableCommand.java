@@ -1,5 +1,8 @@
 package io.capstan.cli.table;
 
+import io.capstan.core.gateway.Gateways;
+import java.util.Optional;
+import io.capstan.core.gateway.GatewayTraits;
 import static java.util.Objects.requireNonNull;
 
 import io.capstan.cli.common.ExitCode;
@@ -89,7 +92,7 @@ public final class TableCommand implements Runnable {
             @Parameters(paramLabel = "NAME", description = "The table's name.") String name,
             @Mixin PlacementFlags placementFlags,
             @Option(names = "--json", description = "Print JSON.") boolean json) {
-        SortedMap<String, String> placement = placementFlags.given(server);
+        SortedMap<String, String> placement = placementFlags.given(server); Optional<GatewayTraits> gateway = Gateways.claiming(name).filter(GatewayTraits::hasTablesOfUsers);
         TablePolicy policy =
                 switch (DirectoryOptions.parse(
                         GatewayTables.withDefaults(name, flags.given()), Protocols.REGISTRY)) {
@@ -110,15 +113,15 @@ public final class TableCommand implements Runnable {
                     if (DirectoryOptions.namesDirectory(flags.given()))
                         new Directories(client)
                                 .create(creation, placement, PartitionLayout.KEY_VALUE);
-                    else if (GatewayTables.isOfRedis(name, policy.keepsPrefixes())
+                    else if (gateway.isPresent() && policy.keepsPrefixes()
                             && !flags.given().containsKey("replicas"))
                         createGrowing(client, creation, placement);
                     else new ClusterPlacements(client).create(creation, placement);
                     TableEntry table = client.table(name).entry();
-                    if (GatewayTables.isOfRedis(name, true) && !policy.keepsPrefixes())
+                    if (gateway.isPresent() && !policy.keepsPrefixes())
                         terminal.err()
                                 .println(
-                                        "note: Redis's port cannot use this table; it needs one with --partitioning prefix");
+                                        "note: " + gateway.get().displayName() + "'s port cannot use this table; it needs one with --partitioning prefix");
                     if (lacksSpares(client, table))
                         terminal.err()
                                 .println(
@@ -294,7 +297,7 @@ public final class TableCommand implements Runnable {
         return new JsonObject().put("table", table.name()).putAll(fields);
     }
 
-    /// As when its port creates it, a database of Redis gets its replicas as nodes join.
+    /// As when its port creates it, a gateway's table gets its replicas as nodes join.
     private static void createGrowing(
             CapstanClient client,
             AdminOperation.CreateTable creation,

@@ -1,12 +1,12 @@
 package io.capstan.cli.upgrade;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.schema.AccessList;

@@ -6,12 +6,12 @@ import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.locality.Placement;
-import io.capstan.core.policy.Frontend;
 import io.capstan.core.policy.FrontendCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.node.Protocols;
 import io.capstan.server.local.LocalRegions;
 import io.capstan.verify.live.WireTable;
+import io.capstan.verify.live.wire.Frontend;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,8 +75,11 @@ final class ThroughOptions {
                             localities,
                             (stored, places) ->
                                     claimed.apply(
-                                            through.card(
-                                                    stored.name(), guarantees(stored), places)));
+                                            FrontendCard.of(
+                                                            stored.name(),
+                                                            guarantees(stored),
+                                                            places)
+                                                    .orElseThrow()));
                 });
     }
 

@@ -1,9 +1,9 @@
 package io.capstan.console.fault;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.node.host.HostOptions;
 import io.capstan.server.Addresses;
 import io.capstan.server.RestartableNode;
-import io.capstan.serving.cluster.GatewayKind;
 
 /// A node as a test sees it: where its clients connect, and its faults. A region or address that it
 /// does not have is empty.

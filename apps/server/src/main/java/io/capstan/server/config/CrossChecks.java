@@ -9,8 +9,8 @@ import static io.capstan.server.config.NodeSchema.LISTEN;
 import static io.capstan.server.config.RaftSchema.ELECTION_TIMEOUT;
 import static io.capstan.server.config.RaftSchema.HEARTBEAT_INTERVAL;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.server.Addresses;
-import io.capstan.serving.cluster.GatewayKind;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class CrossChecks {
 
     private static final int HEARTBEATS_IN_TIMEOUT = 3;
 
-    private static final List<CrossCheck> ALL =
+    private static final List<CrossCheck> OF_NODE =
             List.of(
                     new CrossCheck(
                             List.of(ELECTION_TIMEOUT, HEARTBEAT_INTERVAL),
@@ -68,11 +68,15 @@ final class CrossChecks {
                             CrossChecks::checkDistinctSqlAddress),
                     new CrossCheck(
                             List.of(SqlSchema.LISTEN, INSECURE),
-                            given -> checkConfiguredExposure(given, SqlSchema.LISTEN)),
-                    gatewayCheck(GatewaySchema.listen(GatewayKind.DYNAMODB)),
-                    gatewayCheck(GatewaySchema.listen(GatewayKind.CQL)),
-                    gatewayCheck(GatewaySchema.listen(GatewayKind.ETCD)),
-                    gatewayCheck(GatewaySchema.listen(GatewayKind.REDIS)));
+                            given -> checkConfiguredExposure(given, SqlSchema.LISTEN)));
+
+    private static final List<CrossCheck> ALL =
+            Stream.concat(
+                            OF_NODE.stream(),
+                            Stream.of(GatewayKind.values())
+                                    .map(GatewaySchema::listen)
+                                    .map(CrossChecks::gatewayCheck))
+                    .toList();
 
     private CrossChecks() {}
 

@@ -1,19 +1,24 @@
 package io.capstan.server.config;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.server.gateway.GatewaySettings;
 import io.capstan.server.postgres.PostgresSettings;
-import io.capstan.serving.cluster.GatewayKind;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/// Settings of the ports for the clients of DynamoDB, Cassandra, etcd and Redis.
+/// Settings of the ports of gateways.
 final class GatewaySchema {
-    private static final Setting<String> DYNAMODB =
-            listenSetting(GatewayKind.DYNAMODB, "DynamoDB's");
-    private static final Setting<String> CQL = listenSetting(GatewayKind.CQL, "Cassandra's");
-    private static final Setting<String> ETCD = listenSetting(GatewayKind.ETCD, "etcd's");
-    private static final Setting<String> REDIS = listenSetting(GatewayKind.REDIS, "Redis's");
+    private static final Map<GatewayKind, Setting<String>> LISTEN =
+            ofEach(GatewaySchema::listenSetting);
+    private static final Map<GatewayKind, Setting<String>> ADVERTISE =
+            ofEach(GatewaySchema::advertiseSetting);
 
     static final Setting<Long> MAX_CONNECTIONS =
             Setting.of(
@@ -54,34 +59,54 @@ final class GatewaySchema {
                     "A write that would make etcd's history larger raises the alarm NOSPACE. With 0, there is no quota.");
 
     static final List<Setting<?>> ALL =
-            List.of(
-                    DYNAMODB,
-                    CQL,
-                    ETCD,
-                    REDIS,
-                    MAX_CONNECTIONS,
-                    WRITE_TIMEOUT,
-                    ETCD_RETENTION,
-                    ETCD_REVISIONS,
-                    ETCD_QUOTA);
+            Stream.of(
+                            LISTEN.values(),
+                            ADVERTISE.values(),
+                            List.of(
+                                    MAX_CONNECTIONS,
+                                    WRITE_TIMEOUT,
+                                    ETCD_RETENTION,
+                                    ETCD_REVISIONS,
+                                    ETCD_QUOTA))
+                    .<Setting<?>>flatMap(Collection::stream)
+                    .toList();
 
     private GatewaySchema() {}
 
-    private static Setting<String> listenSetting(GatewayKind kind, String whose) {
+    private static Setting<String> listenSetting(GatewayKind kind) {
         return Setting.of(
                 kind.word() + ".listen",
                 "--" + kind.word(),
                 new EndpointType(),
                 new DefaultValue.None<>(),
-                "The address for " + whose + " clients. Without it the port is closed.");
+                "The address for "
+                        + kind.description().port().server()
+                        + "'s clients. Without it the port is closed.");
+    }
+
+    private static Setting<String> advertiseSetting(GatewayKind kind) {
+        return Setting.of(
+                kind.word() + ".advertise",
+                "",
+                new EndpointType(),
+                new DefaultValue.None<>(),
+                "The address at which clients reach "
+                        + kind.word()
+                        + ".listen, if a port mapping lies between them.");
+    }
+
+    private static Map<GatewayKind, Setting<String>> ofEach(
+            Function<GatewayKind, Setting<String>> setting) {
+        Map<GatewayKind, Setting<String>> all = new EnumMap<>(GatewayKind.class);
+        for (GatewayKind kind : GatewayKind.values()) all.put(kind, setting.apply(kind));
+        return all;
     }
 
     static Setting<String> listen(GatewayKind kind) {
-        return switch (kind) {
-            case DYNAMODB -> DYNAMODB;
-            case CQL -> CQL;
-            case ETCD -> ETCD;
-            case REDIS -> REDIS;
-        };
+        return Objects.requireNonNull(LISTEN.get(kind));
+    }
+
+    static Setting<String> advertise(GatewayKind kind) {
+        return Objects.requireNonNull(ADVERTISE.get(kind));
     }
 }

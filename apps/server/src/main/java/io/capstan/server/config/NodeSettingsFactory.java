@@ -1,5 +1,6 @@
 package io.capstan.server.config;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.locality.Locality;
 import io.capstan.etcd.space.SpaceLimits;
 import io.capstan.kernel.protocol.ReplicationOptions;
@@ -13,7 +14,6 @@ import io.capstan.server.gateway.GatewaySettings;
 import io.capstan.server.job.AllowedDestinations;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.postgres.PostgresSettings;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.storage.log.LogOptions;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -134,9 +134,18 @@ public final class NodeSettingsFactory {
         for (GatewayKind kind : GatewayKind.values())
             if (given.find(GatewaySchema.listen(kind)).isPresent())
                 ports.put(kind, resolveListenAddress(given, GatewaySchema.listen(kind)));
+        SortedMap<GatewayKind, InetSocketAddress> mapped = new TreeMap<>();
+        for (GatewayKind kind : GatewayKind.values())
+            given.find(GatewaySchema.advertise(kind))
+                    .ifPresent(at ->
+                            mapped.put(
+                                    kind,
+                                    InetSocketAddress.createUnresolved(
+                                            EndpointType.host(at), EndpointType.port(at))));
         return new GatewaySettings(
                 ports,
                 false,
+                mapped,
                 EndpointType.host(given.of(NodeSchema.ADVERTISE)),
                 number(given, GatewaySchema.MAX_CONNECTIONS),
                 given.of(GatewaySchema.WRITE_TIMEOUT),

@@ -1,5 +1,6 @@
 package io.capstan.server.gateway;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.port.HostPort;
 import io.capstan.server.http.HttpContext;
@@ -13,7 +14,6 @@ import io.capstan.serving.Gateway;
 import io.capstan.serving.access.InsecureClient;
 import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.cluster.Backpressure;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.session.ClientConnection;
@@ -190,9 +190,7 @@ final class GatewayPort implements ClientProtocol {
             }
             socket.setDeadline(ClientConnection.NO_DEADLINE);
             Refusal refusal = refusal();
-            if (refusal != null && kind == GatewayKind.REDIS)
-                Refusals.answerRedis(socket, refusal.words());
-            else if (refusal != null) Refusals.answerCql(socket, refusal.words());
+            if (refusal != null) GatewayCode.of(kind).refusal().accept(socket, refusal.words());
             else if (gateway instanceof Gateway.OverTcp served)
                 session = served.open(socket, client);
         }

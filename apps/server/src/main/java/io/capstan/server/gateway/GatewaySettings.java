@@ -1,9 +1,10 @@
 package io.capstan.server.gateway;
 
+import io.capstan.client.gateway.GatewayKind;
+import io.capstan.core.port.HostPort;
 import io.capstan.etcd.space.SpaceLimits;
 import io.capstan.server.listener.ListenerSettings;
 import io.capstan.server.postgres.PostgresSettings;
-import io.capstan.serving.cluster.GatewayKind;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
@@ -12,11 +13,13 @@ import java.util.SortedMap;
 /// The ports of the gateways that a node serves.
 ///
 /// @param areDefaultAddresses whether a port that is taken gives way to a free one
+/// @param mappedAddresses what clients are told of the ports that lie behind a mapping
 /// @param advertisedHost what clients are told of a gateway that listens on all interfaces
 /// @param maxConnections for each port
 public record GatewaySettings(
         SortedMap<GatewayKind, InetSocketAddress> addresses,
         boolean areDefaultAddresses,
+        SortedMap<GatewayKind, InetSocketAddress> mappedAddresses,
         String advertisedHost,
         int maxConnections,
         Duration writeTimeout,
@@ -31,6 +34,7 @@ public record GatewaySettings(
         return new GatewaySettings(
                 addresses,
                 true,
+                Collections.emptySortedMap(),
                 "127.0.0.1",
                 PostgresSettings.defaultMaxConnections(),
                 DEFAULT_WRITE_TIMEOUT,
@@ -40,5 +44,19 @@ public record GatewaySettings(
     /// Gateways leave the listener's pool unused.
     ListenerSettings listener(InetSocketAddress at) {
         return new ListenerSettings(at, areDefaultAddresses, maxConnections, 1, writeTimeout);
+    }
+
+    /// What clients are told of a gateway that listens at this address.
+    public String advertised(GatewayKind kind, InetSocketAddress at) {
+        if (!mappedAddresses.containsKey(kind) && !at.getAddress().isAnyLocalAddress())
+            return GatewayPort.print(at);
+        InetSocketAddress told =
+                mappedAddresses.getOrDefault(
+                        kind, InetSocketAddress.createUnresolved(advertisedHost, at.getPort()));
+        if (kind.description().advertisesOnlyIpAddresses())
+            told = new InetSocketAddress(told.getHostString(), told.getPort());
+        return told.isUnresolved()
+                ? HostPort.parse(told.getHostString() + ":" + told.getPort()).toString()
+                : GatewayPort.print(told);
     }
 }

@@ -1,24 +1,19 @@
 package io.capstan.server.gateway;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.net.LocalNode;
-import io.capstan.cql.CqlGateway;
-import io.capstan.dynamo.DynamoGateway;
-import io.capstan.etcd.EtcdGateway;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.host.Host;
-import io.capstan.redis.RedisGateway;
 import io.capstan.server.listener.Listener;
 import io.capstan.server.listener.NodeLoop;
 import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.service.NodeService;
-import io.capstan.server.telemetry.ResidentMemory;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.InsecureUsers;
 import io.capstan.serving.access.Users;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.node.GatewayHost;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -89,7 +84,7 @@ public final class NodeGateways implements NodeService {
                             .registerConnections(kind.word(), listener, Listener::connections);
                 });
         SortedMap<GatewayKind, String> advertised = new TreeMap<>();
-        addresses().forEach((kind, at) -> advertised.put(kind, advertised(kind, at)));
+        addresses().forEach((kind, at) -> advertised.put(kind, settings.advertised(kind, at)));
         SortedMap<GatewayKind, CompletableFuture<Boolean>> started = new TreeMap<>();
         ports.keySet().forEach(kind -> started.put(kind, new CompletableFuture<>()));
         loop.execute(() -> {
@@ -119,28 +114,13 @@ public final class NodeGateways implements NodeService {
                 });
     }
 
-    /// CQL can tell its drivers only IP addresses.
-    private String advertised(GatewayKind kind, InetSocketAddress at) {
-        if (!at.getAddress().isAnyLocalAddress()) return GatewayPort.print(at);
-        String named = settings.advertisedHost() + ":" + at.getPort();
-        if (kind != GatewayKind.CQL) return named;
-        var resolved = new InetSocketAddress(settings.advertisedHost(), at.getPort());
-        return resolved.isUnresolved() ? named : GatewayPort.print(resolved);
-    }
-
     private void startGateway(GatewayKind kind, GatewayPort port) {
         Users users =
                 security.isPresent()
                         ? new SecureUsers(kind, security.get(), local, host.id(), loop)
                         : new InsecureUsers();
         GatewayNode node = shared.node(kind, users, telemetry.metrics().gatewayRequests());
-        port.start(
-                switch (kind) {
-                    case DYNAMODB -> new DynamoGateway(node);
-                    case CQL -> new CqlGateway(node);
-                    case ETCD -> new EtcdGateway(node, ResidentMemory::bytes, settings.etcd());
-                    case REDIS -> new RedisGateway(node);
-                });
+        port.start(GatewayCode.of(kind).gateway().apply(node, settings));
     }
 
     /// Where the gateways listen, once they do.

@@ -1,5 +1,6 @@
 package io.capstan.server.local;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -22,7 +23,6 @@ import io.capstan.server.port.network.Transport;
 import io.capstan.server.port.store.RocksStore;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;
-import io.capstan.serving.cluster.GatewayKind;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

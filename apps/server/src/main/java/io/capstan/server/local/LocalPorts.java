@@ -1,7 +1,7 @@
 package io.capstan.server.local;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.server.port.PortFailure;
-import io.capstan.serving.cluster.GatewayKind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -47,13 +47,7 @@ public final class LocalPorts {
     static int gatewayOf(GatewayKind kind, int nativePort) {
         int index = nativePort - NATIVE;
         if (index < 0 || index >= LocalCluster.Plan.MAX_NODES) return 0;
-        return index
-                + switch (kind) {
-                    case DYNAMODB -> 8000;
-                    case CQL -> 9042;
-                    case ETCD -> 2379;
-                    case REDIS -> 6379;
-                };
+        return index + kind.description().port().usualNumber();
     }
 
     static List<Integer> from(int base, int nodes) {

@@ -1,7 +1,7 @@
 package io.capstan.server.telemetry;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.node.GatewayHost;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;

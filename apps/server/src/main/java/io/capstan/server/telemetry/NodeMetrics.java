@@ -1,5 +1,6 @@
 package io.capstan.server.telemetry;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
@@ -38,6 +39,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// All metrics of one node, for Prometheus. The host's thread counts events here directly. Gauges
@@ -48,7 +50,10 @@ import org.jspecify.annotations.Nullable;
 public final class NodeMetrics implements AutoCloseable {
     private static final double MILLIS_A_SECOND = 1_000;
     private static final List<String> PORTS =
-            List.of("admin", "native", "sql", "dynamodb", "cql", "etcd", "redis");
+            Stream.concat(
+                            Stream.of("admin", "native", "sql"),
+                            Stream.of(GatewayKind.values()).map(GatewayKind::word))
+                    .toList();
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

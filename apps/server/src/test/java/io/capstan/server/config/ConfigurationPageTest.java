@@ -37,7 +37,7 @@ class ConfigurationPageTest {
     @Test
     void everySettingOfTheClusterIsInTheManual() throws IOException {
         String jobs = Files.readString(Path.of("../../docs/operate/jobs.md"));
-        for (ClusterSetting setting : ClusterSetting.values())
+        for (ClusterSetting setting : ClusterSetting.all())
             assertThat(jobs).contains("\n| `" + setting.settingName() + "` |");
     }
 

@@ -5,7 +5,9 @@ import static io.capstan.server.config.TestConfigs.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.server.port.PortFailure;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -86,5 +88,20 @@ class CrossChecksTest {
         assertThatThrownBy(() -> NodeSettingsFactory.create(unknown, false, Map.of()))
                 .isInstanceOf(PortFailure.class)
                 .hasMessageContaining("no-such-host.invalid");
+    }
+
+    @Test
+    void eachGatewayAdvertisesItsOwnMapping() {
+        var given =
+                TestConfigs.accepted(
+                        "name = n1",
+                        "advertise = db1:7400",
+                        "etcd.advertise = [::1]:32379",
+                        "cql.advertise = localhost:39042");
+        var gateways = NodeSettingsFactory.create(given, false, Map.of()).gateways();
+        var everywhere = new InetSocketAddress(6379);
+        assertThat(gateways.advertised(GatewayKind.ETCD, everywhere)).isEqualTo("[::1]:32379");
+        assertThat(gateways.advertised(GatewayKind.CQL, everywhere)).isEqualTo("127.0.0.1:39042");
+        assertThat(gateways.advertised(GatewayKind.REDIS, everywhere)).isEqualTo("db1:6379");
     }
 }

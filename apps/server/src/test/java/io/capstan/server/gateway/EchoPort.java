@@ -1,5 +1,6 @@
 package io.capstan.server.gateway;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.server.Addresses;
 import io.capstan.server.listener.Listener;
@@ -11,7 +12,6 @@ import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.port.network.Transport;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.cluster.Backpressure;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.http.HttpExchange;
 import java.io.IOException;
 import java.net.Socket;

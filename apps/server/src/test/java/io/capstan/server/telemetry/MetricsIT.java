@@ -3,6 +3,7 @@ package io.capstan.server.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.ClientOptions;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -17,7 +18,6 @@ import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.local.LocalCluster;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.server.sink.SinkConnection;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sqlstore.sink.SinkDefinition;
 import java.io.IOException;
 import java.net.URI;

@@ -1,6 +1,8 @@
 package io.capstan.core.access;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.gateway.GatewayTraits;
+import io.capstan.core.gateway.Gateways;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,9 +26,8 @@ public record Grant(Privilege privilege, String tables, Bytes prefix) {
     private static final String SQL_STORAGE = "sql.";
     private static final Pattern KEY_VALUE_TABLES = Pattern.compile("[A-Za-z_][\\w.-]{0,62}\\*?");
 
-    /// The tables of these gateways can have longer names than those that store their rows.
-    private static final Pattern GATEWAY_TABLES =
-            Pattern.compile("(dynamodb|cql)\\.[\\w.-]{1,300}\\*?");
+    /// The tables of some gateways can have longer names than those that store their rows.
+    private static final Pattern GATEWAY_TABLES = Pattern.compile("[a-z]+\\.[\\w.-]{1,300}\\*?");
 
     private static final Pattern SQL_TABLES =
             Pattern.compile("[^/*]+/(\\*|[^/*]+/(\\*|[^/*]+\\*?))");
@@ -69,11 +70,15 @@ public record Grant(Privilege privilege, String tables, Bytes prefix) {
 
     /// Why this cannot be granted; empty if it can.
     public Optional<String> problem() {
-        boolean isKeyValue = KEY_VALUE_TABLES.matcher(tables).matches();
+        String plain = Gateways.withoutReservedColon(tables);
+        boolean isKeyValue = KEY_VALUE_TABLES.matcher(plain).matches();
         if (tables.startsWith(SQL_STORAGE)
                 || !(isKeyValue
                         || tables.equals(ALL_TABLES)
-                        || GATEWAY_TABLES.matcher(tables).matches()
+                        || (GATEWAY_TABLES.matcher(plain).matches()
+                                && Gateways.claiming(tables)
+                                        .filter(GatewayTraits::hasLongNames)
+                                        .isPresent())
                         || SQL_TABLES.matcher(tables).matches()))
             return Optional.of(
                     "cannot grant on '"

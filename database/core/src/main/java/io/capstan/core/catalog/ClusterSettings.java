@@ -111,20 +111,11 @@ public final class ClusterSettings {
         return Duration.ofMillis(Math.min(number(ClusterSetting.MAX_WAIT), 60_000));
     }
 
-    public int redisMaxSteps() {
-        return (int) number(ClusterSetting.REDIS_MAX_STEPS);
-    }
-
-    /// 0 if each node derives it from its memory.
-    public long redisMaxMemoryBytes() {
-        return number(ClusterSetting.REDIS_MAX_MEMORY);
-    }
-
     private boolean isOn(ClusterSetting setting) {
         return number(setting) == 1 && areAvailable();
     }
 
-    private long number(ClusterSetting setting) {
+    public long number(ClusterSetting setting) {
         return setting.number(text(setting));
     }
 }

@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// How long a table of cells keeps its deletions at least, so that they hide writes with older
-/// timestamps: CQL's `gc_grace_seconds`. The row `grace/<name>` of the system table has the
-/// seconds, in eight bytes.
+/// timestamps, like Cassandra's `gc_grace_seconds`. The row `grace/<name>` of the system table has
+/// the seconds, in eight bytes.
 @Internal
 public final class DeletionGrace {
     private static final Bytes PREFIX = Bytes.utf8("grace/");

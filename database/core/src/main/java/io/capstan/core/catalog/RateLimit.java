@@ -3,6 +3,7 @@ package io.capstan.core.catalog;
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.access.RoleNames;
+import io.capstan.core.gateway.Gateways;
 import io.capstan.core.request.Mutation;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,8 @@ public record RateLimit(String table, String user, long perSecond) {
     public Optional<String> problem() {
         if (table.isEmpty() && user.isEmpty())
             return Optional.of("a limit needs a table, a user or both");
-        if (!table.matches(TABLE)) return Optional.of("'" + table + "' is not the name of a table");
+        if (!Gateways.withoutReservedColon(table).matches(TABLE))
+            return Optional.of("'" + table + "' is not the name of a table");
         if (table.equals("system")) return Optional.of("the system table cannot be limited");
         if (perSecond < 0 || perSecond > MAX_PER_SECOND)
             return Optional.of("a limit is at most " + MAX_PER_SECOND + " requests per second");
@@ -63,11 +65,16 @@ public record RateLimit(String table, String user, long perSecond) {
     }
 
     /// A SQL database is limited as `sql.NAME`, which includes the tables that it stores apart. So
-    /// do `cql.KEYSPACE` and `cql.KEYSPACE.TABLE`.
+    /// do the nested names of a gateway.
     public boolean covers(String name) {
         return name.equals(table)
-                || ((table.startsWith(SQL_STORAGE) || table.startsWith("cql."))
-                        && name.startsWith(table + "."));
+                || (name.startsWith(table)
+                        && name.startsWith(".", table.length())
+                        && (table.startsWith(SQL_STORAGE)
+                                || Gateways.claiming(table)
+                                        .filter(its ->
+                                                its.hasNestedNames() && its.isDataName(table))
+                                        .isPresent()));
     }
 
     public boolean hasSubjectOf(RateLimit other) {

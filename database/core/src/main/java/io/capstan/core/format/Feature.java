@@ -117,7 +117,7 @@ public enum Feature {
     PREFIX_PARTITIONS(13),
     /// Tables with `conflict=cells`. An older node could not merge their rows.
     CELLS(13),
-    /// The tables and access keys of the gateways for DynamoDB, CQL and etcd.
+    /// The tables and access keys of the first gateways.
     GATEWAYS(13),
     /// The replicas that were asked for a table, with counts by region. An older node would move
     /// replicas against them.
@@ -144,9 +144,9 @@ public enum Feature {
     /// The rows to which a CRDT moves the ids of its updates. An older node could not decode its
     /// state.
     UPDATE_ARCHIVES(14),
-    /// The steps of etcd's and DynamoDB's programs that end by what they have examined.
+    /// The steps of gateways' programs that end by what they have examined.
     BOUNDED_STEPS(14),
-    /// DynamoDB's program that removes paths from an item which may be absent.
+    /// The program that removes paths from an item which may be absent.
     ABSENT_ITEM_REMOVALS(14),
     /// The requests that hand locks to a new leader, release single keys, or pass a lock's queue.
     LOCK_HANDOVER(14),
@@ -213,21 +213,21 @@ public enum Feature {
     /// older node would delete neither of the first two, and not read the file.
     BACKUP_SUPPLEMENTS(15),
 
-    /// The shard programs of Redis's gateway, and programs on memory tables. An older node could
+    /// Shard programs on memory tables, and the gateway that came with them. An older node could
     /// not apply their entries.
-    REDIS(14),
+    MEMORY_PROGRAMS(14),
 
     /// Reports on the progress of connections, and relayed frames. An older node would refuse them.
     LINK_REPORTS(15),
 
-    /// The calls of Redis's program that carry their limits, and the commands that came with them.
-    /// An older node could not apply their entries.
-    REDIS_LIMITS(15),
+    /// The calls of programs that carry their limits, and the commands that came with them. An
+    /// older node could not apply their entries.
+    LONG_PROGRAMS(15),
 
     /// The rows that say how long a table keeps its deletions. An older node would refuse them.
     DELETION_GRACE(15),
 
-    /// CQL's batch logs for single regions. An older node would not replay them.
+    /// Batch logs for single regions. An older node would not replay them.
     REGIONAL_BATCH_LOGS(15),
 
     /// The rows that say which jobs stand still. An older node would not remove them.

@@ -16,7 +16,7 @@ public record AccessMode(
     public static final String DEFAULT = "default";
 
     /// With the table's own quorums.
-    static AccessMode of(String name, Guarantees table, Consistency level) {
+    public static AccessMode of(String name, Guarantees table, Consistency level) {
         boolean overlaps =
                 !table.policy().has(Trait.ONE_ORDER)
                         && table.readOfMeetsWrites(Requirement.ofReads(table, level).replicas());

@@ -5,6 +5,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.Trait;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,12 +27,12 @@ public record Availability(
         GENERATED_KEY
     }
 
-    Availability(Kind kind, AccessMode mode, String label, Requirement needs) {
+    public Availability(Kind kind, AccessMode mode, String label, Requirement needs) {
         this(kind, mode, label, needs, Optional.empty());
     }
 
     /// Some levels are answered by few replicas only while these can prove them.
-    static List<Availability> ofReads(Guarantees table, AccessMode mode, String label) {
+    public static List<Availability> ofReads(Guarantees table, AccessMode mode, String label) {
         Requirement few = Requirement.ofReads(table, mode.level());
         Requirement current =
                 table.policy().has(Trait.ONE_ORDER)
@@ -59,5 +60,16 @@ public record Availability(
 
     public Availability needing(Requirement other) {
         return new Availability(kind, mode, label, other, lasts);
+    }
+
+    /// Single writes, and transactions if the table has them. The caller may add to the list.
+    public static List<Availability> ofWrites(Guarantees table, AccessMode mode) {
+        List<Availability> promises = new ArrayList<>();
+        promises.add(new Availability(Kind.WRITE, mode, "writes", Requirement.ofWrites(table)));
+        if (table.policy().has(Trait.TRANSACTIONS))
+            promises.add(
+                    new Availability(
+                            Kind.SEVERAL_ROWS, mode, "transactions", Requirement.ofWrites(table)));
+        return promises;
     }
 }

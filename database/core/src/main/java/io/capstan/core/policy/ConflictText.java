@@ -3,10 +3,10 @@ package io.capstan.core.policy;
 import io.capstan.core.version.ConflictRule;
 
 /// What a guarantee card says about a table's conflict rule.
-final class ConflictText {
+public final class ConflictText {
     private ConflictText() {}
 
-    static String name(ConflictRule rule) {
+    public static String name(ConflictRule rule) {
         return switch (rule) {
             case LWW -> "last writer wins";
             case SIBLINGS -> "siblings";
@@ -16,7 +16,7 @@ final class ConflictText {
     }
 
     /// The end of the line about partitions.
-    static String inPartition(ConflictRule rule) {
+    public static String inPartition(ConflictRule rule) {
         return switch (rule) {
             case LWW -> "; of two concurrent writes to one row one is LOST";
             case SIBLINGS -> "; concurrent writes to one row are both kept";

@@ -2,14 +2,18 @@ package io.capstan.core.policy;
 
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.gateway.Gateways;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.transaction.Isolation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// What a table guarantees to the clients of a [Frontend]. The printed card and the checks of
+/// What a table guarantees to the clients of SQL or a gateway. The printed card and the checks of
 /// `capstan verify --through` both follow from its `promises`, and from their modes.
 ///
 /// @param connections what a new connection needs
@@ -21,15 +25,42 @@ public record FrontendCard(
         Requirement connections,
         CardText wording,
         String feed) {
+    /// A gateway that words the cards of its tables.
+    public interface Source {
+        FrontendCard card(Guarantees table);
+
+        /// Otherwise a table with this policy gets the card of a key-value table.
+        default boolean hasCardFor(TablePolicy policy) {
+            return true;
+        }
+    }
+
     /// The isolation of a SQL transaction that names none.
     public static final Isolation SQL_ISOLATION = Isolation.READ_COMMITTED;
 
-    FrontendCard(Guarantees table, List<Availability> promises, CardText wording, String feed) {
+    public FrontendCard(
+            Guarantees table, List<Availability> promises, CardText wording, String feed) {
         this(table, promises, Requirement.of(0), wording, feed);
     }
 
     public FrontendCard {
         promises = List.copyOf(promises);
+    }
+
+    /// `storedName`: the name of the cluster's table that has the rows. Empty for a key-value
+    /// table.
+    public static Optional<FrontendCard> of(
+            String storedName, Guarantees table, Placement placement) {
+        if (storedName.startsWith("sql.")) return Optional.of(ofSql(storedName, table, placement));
+        return Gateways.keeping(storedName, table.policy().keepsPrefixes())
+                .filter(gateway -> gateway.isDataName(storedName) && gateway instanceof Source)
+                .map(Source.class::cast)
+                .filter(gateway -> gateway.hasCardFor(table.policy()))
+                .map(gateway -> gateway.card(table));
+    }
+
+    public static FrontendCard ofSql(String storedName, Guarantees table, Placement placement) {
+        return new SqlCard(storedName, table, placement).card();
     }
 
     /// The most usual one first.

@@ -12,7 +12,7 @@ import java.util.Locale;
 public final class GuaranteeCard {
     private GuaranteeCard() {}
 
-    /// The card as text, without a newline at the end. The table of a [Frontend] gets the card of
+    /// The card as text, without a newline at the end. The table of a front end gets the card of
     /// that protocol.
     public static String format(String table, Guarantees guarantees) {
         return format(table, guarantees, Placement.NONE);
@@ -21,8 +21,8 @@ public final class GuaranteeCard {
     /// What a SQL table depends on follows from its placement too.
     public static String format(String table, Guarantees guarantees, Placement placement) {
         TablePolicy policy = guarantees.policy();
-        return Frontend.of(table, policy)
-                .map(frontend -> frontend.card(table, guarantees, placement).format(table))
+        return FrontendCard.of(table, guarantees, placement)
+                .map(card -> card.format(table))
                 .orElseGet(() ->
                         format(
                                 table,

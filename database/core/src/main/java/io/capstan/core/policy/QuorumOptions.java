@@ -26,7 +26,7 @@ public final class QuorumOptions {
                             "HOW",
                             "How to resolve concurrent writes to a row. lww: the later one wins;"
                                     + " siblings: both are kept until a client merges them; crdt: counters, sets, maps and registers merge by themselves;"
-                                    + " cells: the rows of CQL, merged column by column. Required.")
+                                    + " cells: rows merge column by column. Required.")
                     .fixed("replicas with different rules would keep different values");
 
     public static final ProtocolOption TTL =

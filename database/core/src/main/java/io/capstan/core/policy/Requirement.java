@@ -20,8 +20,8 @@ public record Requirement(int replicas, boolean isLocal, List<Dependency> others
         SYSTEM_GROUP_COPY("the system group", false),
         SQL_CATALOG("the database's catalog", true),
         SQL_CATALOG_COPY("the database's catalog", false),
-        CQL_REGISTERS("the table's Paxos registers", true),
-        CQL_BATCH_LOG("the batch log", false);
+        REGISTERS("the table's Paxos registers", true),
+        BATCH_LOG("the batch log", false);
 
         private final String noun;
         private final boolean needsMajority;
@@ -45,7 +45,7 @@ public record Requirement(int replicas, boolean isLocal, List<Dependency> others
         return new Requirement(replicas, false, List.of());
     }
 
-    static Requirement ofWrites(Guarantees table) {
+    public static Requirement ofWrites(Guarantees table) {
         TablePolicy policy = table.policy();
         Requirement working = of(policy.replicas() - table.writeFaultTolerance());
         if (policy.has(Trait.EPOCHS)) return working.and(Dependency.SYSTEM_GROUP);
@@ -68,7 +68,7 @@ public record Requirement(int replicas, boolean isLocal, List<Dependency> others
                 List.of());
     }
 
-    Requirement and(Dependency other) {
+    public Requirement and(Dependency other) {
         return and(new Requirement(0, false, List.of(other)));
     }
 

@@ -3,6 +3,8 @@ package io.capstan.core.policy;
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.gateway.GatewayTraits;
+import io.capstan.core.gateway.Gateways;
 import io.capstan.core.quorum.ReplicaCount;
 
 /// Says where a write may ask for fewer replicas than its table's `write_quorum`. A silent replica
@@ -13,12 +15,12 @@ public final class WeakerWrites {
 
     private WeakerWrites() {}
 
-    /// SQL and DynamoDB's API cannot name a number of replicas, and a weaker write that passes them
+    /// SQL and some gateways cannot name a number of replicas, and a weaker write that passes them
     /// by gets the table's quorum.
     public static boolean areExcluded(String table, TablePolicy policy) {
         return table.startsWith(SQL_STORAGE)
-                || GatewayTables.gatewayOf(table, policy.keepsPrefixes())
-                        .filter("dynamodb"::equals)
+                || Gateways.keeping(table, policy.keepsPrefixes())
+                        .filter(GatewayTraits::excludesWeakerWrites)
                         .isPresent();
     }
 

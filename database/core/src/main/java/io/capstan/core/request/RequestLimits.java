@@ -1,6 +1,7 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.gateway.Gateways;
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
@@ -209,7 +210,8 @@ public final class RequestLimits {
     /// Why the name is not valid for a table; empty if it is valid. Names consist of letters,
     /// digits, `_`, `-` and `.`, and start with a letter or `_`.
     public static Optional<Outcome.Refused> nameRefusal(String name) {
-        if (name.length() <= MAX_NAME_BYTES && name.matches("[A-Za-z_][A-Za-z0-9_.-]*"))
+        if (name.length() <= MAX_NAME_BYTES
+                && Gateways.withoutReservedColon(name).matches("[A-Za-z_][A-Za-z0-9_.-]*"))
             return Optional.empty();
         String shown = name.length() > MAX_NAME_BYTES ? name.substring(0, MAX_NAME_BYTES) : name;
         return refused(

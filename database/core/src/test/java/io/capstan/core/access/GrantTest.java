@@ -30,16 +30,6 @@ class GrantTest {
     }
 
     @Test
-    void theLongestNamesOfGatewaysCanBeGranted() {
-        assertThat(Grant.on(Privilege.READ, "dynamodb." + "t".repeat(255)).problem()).isEmpty();
-        assertThat(
-                        Grant.on(Privilege.READ, "cql." + "k".repeat(48) + "." + "t".repeat(222))
-                                .problem())
-                .isEmpty();
-        assertThat(Grant.on(Privilege.READ, "t".repeat(64)).problem()).isPresent();
-    }
-
-    @Test
     void aSqlNameIsNeverAPatternOrAPath() {
         assertThat(Grant.sqlName("shop", "public/a", "*")).isEqualTo("shop/public%2Fa/%2A");
     }

@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
-import io.capstan.core.policy.GatewayTables;
+import io.capstan.core.gateway.Gateways;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.time.HybridTime;
 
@@ -23,11 +23,10 @@ public final class HistoryEpoch {
 
     /// Whether the table's programs give out numbers. Such a table has few partitions.
     public static boolean isKeptIn(String table, TablePolicy policy) {
-        return policy.keepsPrefixes()
-                && policy.has(Trait.TRANSACTIONS)
-                && (table.startsWith("dynamodb.")
-                        || table.startsWith("etcd.")
-                        || GatewayTables.isOfRedis(table, true));
+        return policy.has(Trait.TRANSACTIONS)
+                && Gateways.keeping(table, policy.keepsPrefixes())
+                        .filter(gateway -> gateway.keepsEpochs(table))
+                        .isPresent();
     }
 
     public static Bytes key(Bytes keyInPartition) {

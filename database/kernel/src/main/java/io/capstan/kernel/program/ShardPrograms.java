@@ -5,6 +5,8 @@ import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
+import io.capstan.core.gateway.GatewayTraits;
+import io.capstan.core.gateway.Gateways;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.ProgramCall;
@@ -15,9 +17,8 @@ import java.util.function.BiFunction;
 
 /// The programs that a node knows, by kind. All nodes of a cluster know the same ones.
 ///
-/// Kinds are stored in logs and never reused: 1 to 15 are built in, 16 to 31 belong to DynamoDB's
-/// gateway, 32 to 47 to etcd's, 48 to 63 to CQL's, 64 to 79 to Redis's, and those from 1,000 to
-/// tests.
+/// Kinds are stored in logs and never reused: 1 to 15 are built in, each gateway has sixteen, and
+/// those from 1,000 belong to tests.
 @Internal
 public final class ShardPrograms {
     public static final ShardPrograms BUILT_IN =
@@ -26,9 +27,6 @@ public final class ShardPrograms {
                     .with(RangePrograms.COUNT, RangePrograms.COUNTING)
                     .with(OutputPart.FETCH, (_, _) -> Bytes.EMPTY)
                     .with(RangePrograms.SIZE, (_, _) -> Bytes.EMPTY);
-
-    static final int FIRST_OF_REDIS = 64;
-    private static final int LAST_OF_REDIS = 79;
 
     private final SortedMap<Integer, ShardProgram> byKind;
     private final SortedMap<String, RowEviction> evictions;
@@ -45,10 +43,8 @@ public final class ShardPrograms {
 
     /// What the cluster's version must allow, so that all nodes have the program of this kind.
     public static Feature featureOf(int kind) {
-        if (kind == OutputPart.FETCH || kind == RangePrograms.SIZE) return Feature.REDIS_LIMITS;
-        return kind >= FIRST_OF_REDIS && kind <= LAST_OF_REDIS
-                ? Feature.REDIS
-                : Feature.SHARD_PROGRAMS;
+        if (kind == OutputPart.FETCH || kind == RangePrograms.SIZE) return Feature.LONG_PROGRAMS;
+        return Gateways.ofProgram(kind).map(GatewayTraits::feature).orElse(Feature.SHARD_PROGRAMS);
     }
 
     public ShardPrograms limitedTo(WorkLimits other) {

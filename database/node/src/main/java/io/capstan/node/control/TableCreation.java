@@ -10,6 +10,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
+import io.capstan.core.gateway.Gateways;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -73,6 +74,7 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
                             reason + "; the nearest possible is " + nearest);
             case PolicyCheck.Accepted(TablePolicy policy, List<String> _) ->
                     gatewayRefusal(create.name(), policy)
+                            .or(() -> reservedNameRefusal(catalog, create.name()))
                             .or(() -> nodeCountRefusal(policy, nodes))
                             .or(() -> prefixRefusal(catalog, policy))
                             .or(() -> versionRefusal(catalog, policy));
@@ -82,6 +84,13 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
     private static Optional<Outcome.Refused> gatewayRefusal(String name, TablePolicy policy) {
         return GatewayTables.whyUnusable(name, policy)
                 .flatMap(why -> refused(ErrorCode.IMPOSSIBLE_POLICY, why));
+    }
+
+    /// A node without the gateway would take its table for an ordinary one.
+    private static Optional<Outcome.Refused> reservedNameRefusal(Catalog catalog, String name) {
+        return Gateways.reserving(name)
+                .flatMap(its ->
+                        catalog.versionRefusal(its.feature(), "a table of " + its.displayName()));
     }
 
     static Optional<Outcome.Refused> prefixRefusal(Catalog catalog, TablePolicy policy) {

@@ -129,7 +129,7 @@ final class Deadlines {
 
         private boolean isTooEarly() {
             return slot.policy().has(Trait.IN_MEMORY)
-                    && catalog.clusterVersion() < Feature.REDIS.since();
+                    && catalog.clusterVersion() < Feature.MEMORY_PROGRAMS.since();
         }
 
         /// A split, a merge, a snapshot and a staged commit each end the reports to an index.

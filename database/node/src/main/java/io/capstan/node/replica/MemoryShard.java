@@ -149,7 +149,7 @@ final class MemoryShard {
         if (!isFull() || !slot.runs() || !slot.leads()) return 0;
         if (!store.nextExpiry().isAfter(now.hybrid()))
             slot.delayedAnswers().advanceLogTo(store.nextExpiry());
-        if (evictor.runsProgram() && !version.allows(Feature.REDIS)) return 0;
+        if (evictor.runsProgram() && !version.allows(Feature.MEMORY_PROGRAMS)) return 0;
         return limits.eviction() == MemoryOptions.Eviction.NONE
                 ? 0
                 : evictor.evict(store, limits, now);

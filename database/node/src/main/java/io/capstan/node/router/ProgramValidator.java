@@ -21,9 +21,14 @@ public final class ProgramValidator {
 
     static Optional<Outcome.Refused> versionRefusal(
             ProgramCall call, TableId table, Catalog catalog) {
-        if (catalog.table(table).filter(its -> its.policy().has(Trait.IN_MEMORY)).isPresent())
-            return catalog.versionRefusal(Feature.REDIS, "a shard program on a memory table");
-        return catalog.versionRefusal(ShardPrograms.featureOf(call.kind()), "this shard program");
+        Feature needed = ShardPrograms.featureOf(call.kind());
+        return needed.since() <= Feature.MEMORY_PROGRAMS.since()
+                        && catalog.table(table)
+                                .filter(its -> its.policy().has(Trait.IN_MEMORY))
+                                .isPresent()
+                ? catalog.versionRefusal(
+                        Feature.MEMORY_PROGRAMS, "a shard program on a memory table")
+                : catalog.versionRefusal(needed, "this shard program");
     }
 
     public static Optional<Outcome.Refused> refusal(

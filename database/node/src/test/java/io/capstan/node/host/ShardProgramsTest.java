@@ -159,7 +159,7 @@ final class ShardProgramsTest {
     }
 
     @Test
-    void theProgramsOfRedisWaitForTheirClusterVersion() {
+    void theProgramsOfAGatewayWaitForTheirClusterVersion() {
         TestCluster old = new TestCluster(3);
         old.awaitCatalog();
         TestClient early = old.client();
@@ -168,7 +168,7 @@ final class ShardProgramsTest {
                 early.request(
                         hashed,
                         Consistency.LINEARIZABLE,
-                        tag -> new Command.Program(tag, call(64, KEY)));
+                        tag -> new Command.Program(tag, call(SampleGateway.FIRST_PROGRAM, KEY)));
         assertThat(((Outcome.Refused) early.ask(old.node("n1"), program)).message())
                 .contains("version 14");
     }

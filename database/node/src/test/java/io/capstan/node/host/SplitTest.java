@@ -294,7 +294,7 @@ class SplitTest {
         TableId schema =
                 client.createTable(
                         cluster.node(),
-                        "cql-schema",
+                        "sample-own:schema",
                         PolicyOptions.parse(Map.of("partitioning", "prefix", "shards", "1"))
                                 .orElseThrow());
         assertThat(code(cluster.ask(new AdminOperation.SplitTable(schema, Bytes.utf8("m")))))
@@ -304,7 +304,7 @@ class SplitTest {
                                 cluster.ask(
                                         new AdminOperation.CopyTable(
                                                 schema,
-                                                "cql-schema",
+                                                "sample-own:schema",
                                                 new TreeMap<>(Map.of("shards", "2"))))))
                 .isEqualTo(ErrorCode.IMPOSSIBLE_POLICY);
     }

@@ -90,7 +90,7 @@ class BrokenHistoryTest {
 
     @Test
     void aRecoveryBeginsAnEpochInEachPartitionOfAGateway() {
-        TableId table = cluster.create("etcd.keys", "partitioning=prefix");
+        TableId table = cluster.create("sample:keys", "partitioning=prefix");
         write(table, "11111111a");
         write(table, "11111111b");
         HybridTime last = write(table, "22222222a");

@@ -117,7 +117,7 @@ final class CellRowSizes {
             return full(
                     "a row would have more than "
                             + limit
-                            + " bytes with its recent deletions; wait until those are purged  (in CQL soonest with gc_grace_seconds = 0), or delete the whole collection or partition");
+                            + " bytes with its recent deletions; wait until those are purged (soonest with gc_grace_seconds = 0), or delete the whole collection or partition");
         return isPromised || stored + promised <= limit
                 ? null
                 : new Outcome.Refused(

@@ -145,7 +145,7 @@ public final class SiblingWrites {
                     ErrorCode.MALFORMED,
                     "a table with conflict=cells takes only puts of cells ("
                             + invalid.getMessage()
-                            + "); write it with CQL or SQL");
+                            + "); write it through its gateway or SQL");
             return;
         }
         boolean isLate = write.isLate(state.now.hybrid().millis());

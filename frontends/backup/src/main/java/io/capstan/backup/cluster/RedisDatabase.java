@@ -4,6 +4,8 @@ import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
+import io.capstan.client.gateway.LoadingMark;
+import io.capstan.client.gateway.RedisFlush;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
@@ -13,8 +15,6 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
-import io.capstan.kernel.program.LoadingMark;
-import io.capstan.kernel.program.RedisFlush;
 import java.util.List;
 import java.util.Optional;
 

@@ -44,7 +44,7 @@ public record SavedSettings(Map<String, String> values) {
         for (Mutation row : ClusterSettings.ofNewCluster())
             if (row instanceof Mutation.Put put) ofNew.put(put.key(), put.value());
         Map<String, String> chosen = new TreeMap<>();
-        for (ClusterSetting setting : ClusterSetting.values()) {
+        for (ClusterSetting setting : ClusterSetting.all()) {
             String value = ClusterSettings.of(rows).text(setting);
             if (!value.equals(ClusterSettings.of(ofNew).text(setting)))
                 chosen.put(setting.settingName(), value);

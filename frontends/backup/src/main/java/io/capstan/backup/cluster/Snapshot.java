@@ -6,6 +6,8 @@ import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.client.ReadOptions;
+import io.capstan.client.gateway.LoadingMark;
+import io.capstan.client.gateway.RedisDescription;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.HeldVersions;
@@ -21,7 +23,6 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
@@ -31,7 +32,6 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
-import io.capstan.kernel.program.LoadingMark;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -212,7 +212,7 @@ public final class Snapshot {
     }
 
     public boolean isClosedRedis(TableEntry table) {
-        return GatewayTables.isOfRedis(table.name(), table.policy().keepsPrefixes())
+        return RedisDescription.isDatabase(table.name(), table.policy().keepsPrefixes())
                 && RedisDatabase.isClosedIn(
                         read(table, new KeyRange(LoadingMark.KEY, LoadingMark.KEY.prefixEnd())));
     }

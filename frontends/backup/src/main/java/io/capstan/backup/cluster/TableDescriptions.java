@@ -10,9 +10,9 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
+import io.capstan.core.gateway.Gateways;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Placement;
-import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.request.Row;
 import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -52,11 +52,15 @@ public final class TableDescriptions {
     /// numbers again.
     private static int neededVersion(TableEntry table) {
         if (KeyspaceNames.belongsToSql(table.name())) return Feature.LARGE_VALUES.since();
-        if (GatewayTables.isOfRedis(table.name(), table.policy().keepsPrefixes()))
-            return Feature.REDIS.since();
+        // The table's partitioning already needs the version of the first gateways.
+        int ofGateway =
+                Gateways.keeping(table.name(), table.policy().keepsPrefixes())
+                        .map(gateway -> gateway.feature().since())
+                        .filter(since -> since > Feature.GATEWAYS.since())
+                        .orElse(0);
         return HistoryEpoch.isKeptIn(table.name(), table.policy())
-                ? Feature.HISTORY_EPOCHS.since()
-                : 0;
+                ? Math.max(ofGateway, Feature.HISTORY_EPOCHS.since())
+                : ofGateway;
     }
 
     /// All but the copies of SQL's version rows and the gateways' epochs, which are valid only in

@@ -2,6 +2,7 @@ package io.capstan.backup.format;
 
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.store.BackupLocation;
+import io.capstan.client.gateway.RedisDescription;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyOptions;
@@ -51,7 +52,7 @@ public record SavedTable(
     /// Whether it is a database of Redis in memory. That cannot be read as of one time, and the
     /// rows of different times would be broken keys.
     public boolean omitsRows() {
-        return GatewayTables.isOfRedis(name, keepsPrefixes())
+        return RedisDescription.isDatabase(name, keepsPrefixes())
                 && "memory".equals(options.get("durability"));
     }
 

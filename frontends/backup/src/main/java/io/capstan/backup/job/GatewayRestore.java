@@ -5,28 +5,24 @@ import io.capstan.backup.cluster.RedisDatabase;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
+import io.capstan.client.gateway.GatewayKind;
+import io.capstan.client.gateway.LoadingMark;
+import io.capstan.client.gateway.RestoreMark;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.policy.GatewayTables;
-import io.capstan.kernel.cell.RestoreMark;
-import io.capstan.kernel.program.LoadingMark;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// What a restore must know of the gateways for DynamoDB, CQL, etcd and Redis. Their tables are
-/// useless without their schemas, so each gateway is restored as a whole.
+/// What a restore must know of the gateways beyond their descriptions. Their tables are useless
+/// without their schemas, so each gateway is restored as a whole.
 final class GatewayRestore {
-    /// Tokens are logins, and no data. Those of the present stay valid.
-    private static final String ETCD_TOKENS = "etcd-tokens";
 
     private static final String CQL_SCHEMA = RestoreMark.TABLE;
-
-    /// These rows say which schema each running node uses.
-    private static final Bytes CQL_NODES = Bytes.utf8("n");
 
     /// A gateway acts on a schema as soon as it sees it, so schemas come after the data.
     static final Comparator<String> ORDER =
@@ -35,13 +31,17 @@ final class GatewayRestore {
     private GatewayRestore() {}
 
     static boolean staysAsItIs(SavedTable table) {
-        return table.name().equals(ETCD_TOKENS) && table.gateway().isPresent();
+        return table.gateway().isPresent() && staysAsItIs(table.name());
+    }
+
+    private static boolean staysAsItIs(String ofGateway) {
+        return GatewayKind.keeping(ofGateway, true).orElseThrow().staysInRestore(ofGateway);
     }
 
     static boolean staysAsItIs(SavedTable table, Bytes key) {
-        return table.name().equals(CQL_SCHEMA)
-                && table.gateway().isPresent()
-                && key.startsWith(CQL_NODES);
+        return GatewayKind.keeping(table.name(), table.keepsPrefixes())
+                .filter(gateway -> gateway.staysInRestore(table.name(), key))
+                .isPresent();
     }
 
     /// The tables of the restored gateways that the backup lacks. If they stayed, their rows would
@@ -55,7 +55,7 @@ final class GatewayRestore {
         return existing.stream()
                 .filter(table -> table.gateway().filter(gateways::contains).isPresent())
                 .map(TableEntry::name)
-                .filter(name -> !restored.containsKey(name) && !name.equals(ETCD_TOKENS))
+                .filter(name -> !restored.containsKey(name) && !staysAsItIs(name))
                 .toList();
     }
 

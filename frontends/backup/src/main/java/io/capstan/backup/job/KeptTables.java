@@ -2,6 +2,7 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.format.SavedTable;
 import io.capstan.client.ReadOptions;
+import io.capstan.client.gateway.RestoreMark;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.core.Bytes;
@@ -9,7 +10,6 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.GatewayTables;
-import io.capstan.kernel.cell.RestoreMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

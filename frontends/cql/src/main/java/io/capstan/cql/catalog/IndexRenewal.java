@@ -2,13 +2,13 @@ package io.capstan.cql.catalog;
 
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
+import io.capstan.client.gateway.RestoreMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.cql.ddl.SchemaChange;
 import io.capstan.cql.schema.Keyspace;
 import io.capstan.cql.type.Numbers;
-import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.serving.GatewayNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,7 @@ package io.capstan.cql.catalog;
 
 import io.capstan.client.Promise;
 import io.capstan.client.RequestFailure;
+import io.capstan.client.gateway.RestoreMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -14,7 +15,6 @@ import io.capstan.cql.schema.Schema;
 import io.capstan.cql.schema.Table;
 import io.capstan.cql.store.RowStore;
 import io.capstan.cql.store.StoreFailure;
-import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.node.control.job.LeasedKind;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.BackgroundJob;

@@ -1,5 +1,6 @@
 package io.capstan.cql.catalog;
 
+import io.capstan.client.gateway.RestoreMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ProgramCall;
@@ -8,7 +9,6 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.ErrorKind;
-import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.kernel.program.ProgramRows;
 import io.capstan.kernel.program.ShardPrograms;
 import java.util.SortedMap;

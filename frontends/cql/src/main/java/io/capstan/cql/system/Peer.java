@@ -1,5 +1,6 @@
 package io.capstan.cql.system;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.locality.DeclaredReplicas;
@@ -8,7 +9,6 @@ import io.capstan.cql.type.Addresses;
 import io.capstan.cql.type.Uuids;
 import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.serving.cluster.ClusterView;
-import io.capstan.serving.cluster.GatewayKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

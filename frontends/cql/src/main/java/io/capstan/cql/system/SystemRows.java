@@ -2,6 +2,7 @@ package io.capstan.cql.system;
 
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.cql.catalog.SchemaFollower;
 import io.capstan.cql.schema.Column;
@@ -20,7 +21,6 @@ import io.capstan.cql.type.Uuids;
 import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.serving.cluster.ClusterView;
-import io.capstan.serving.cluster.GatewayKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

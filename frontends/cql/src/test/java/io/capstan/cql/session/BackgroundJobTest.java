@@ -3,6 +3,7 @@ package io.capstan.cql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.Promise;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.request.AdminOperation.ControlJob;
 import io.capstan.cql.CqlGateway;
@@ -11,7 +12,6 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.control.job.LeasedKind;
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.GatewayCluster;
 import java.time.Duration;

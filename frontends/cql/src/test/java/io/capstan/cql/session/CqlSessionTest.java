@@ -3,6 +3,7 @@ package io.capstan.cql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.cql.CqlGateway;
@@ -12,7 +13,6 @@ import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.protocol.Frame;
 import io.capstan.kernel.program.ShardPrograms;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.GatewayCluster;
 import java.time.Duration;

@@ -3,12 +3,12 @@ package io.capstan.cql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.RequestFailure;
+import io.capstan.client.gateway.RestoreMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.Mutation;
-import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.serving.GatewayNode;
 import io.capstan.sim.gateway.GatewayCluster;
 import java.time.Duration;

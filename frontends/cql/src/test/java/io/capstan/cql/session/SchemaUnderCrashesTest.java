@@ -2,11 +2,11 @@ package io.capstan.cql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.cql.CqlGateway;
 import io.capstan.cql.protocol.Frame;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.serving.cluster.ClusterView;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.GatewayCluster;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.capstan.cql.session;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.locality.Locality;
 import io.capstan.cql.CqlGateway;
@@ -9,7 +10,6 @@ import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.protocol.Frame;
 import io.capstan.kernel.program.ShardPrograms;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayCluster;
 import io.capstan.sim.gateway.TcpClient;
 import java.util.ArrayList;

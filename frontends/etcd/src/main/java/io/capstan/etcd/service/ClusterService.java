@@ -1,6 +1,7 @@
 package io.capstan.etcd.service;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
@@ -24,7 +25,6 @@ import io.capstan.etcd.message.ProtobufWriter;
 import io.capstan.etcd.message.Status;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.ClusterNode;
-import io.capstan.serving.cluster.GatewayKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

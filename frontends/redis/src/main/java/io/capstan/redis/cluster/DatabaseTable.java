@@ -92,7 +92,7 @@ public final class DatabaseTable {
 
     /// Whether calls carry their [Limits].
     public boolean hasLimits() {
-        return node.view().allows(Feature.REDIS_LIMITS);
+        return node.view().allows(Feature.LONG_PROGRAMS);
     }
 
     /// About what one replica's rows take; 0 if the cluster cannot tell.

@@ -1,12 +1,12 @@
 package io.capstan.redis.program;
 
+import io.capstan.client.gateway.RedisFlush;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.program.ProgramRows;
-import io.capstan.kernel.program.RedisFlush;
 import io.capstan.kernel.program.ShardProgram;
 import io.capstan.redis.command.Call;
 import io.capstan.redis.command.Command;

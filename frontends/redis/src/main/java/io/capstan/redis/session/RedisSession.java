@@ -186,7 +186,7 @@ final class RedisSession implements GatewaySession {
                     "'"
                             + command.name()
                             + "' needs cluster version "
-                            + Feature.REDIS_LIMITS.since()
+                            + Feature.LONG_PROGRAMS.since()
                             + "; run: capstan upgrade finish");
         client.authorize(command, request.words);
         return command;

@@ -1,6 +1,6 @@
 package io.capstan.redis.store;
 
-import io.capstan.core.catalog.ClusterSetting;
+import io.capstan.client.gateway.RedisDescription;
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
@@ -25,8 +25,8 @@ public record Limits(int steps, long memoryBytes, boolean isLong, boolean isFull
 
     public static Limits of(
             ClusterSettings settings, long budgetBytes, boolean isLong, boolean isFull) {
-        int steps = settings.redisMaxSteps();
-        long bytes = settings.redisMaxMemoryBytes();
+        int steps = (int) settings.number(RedisDescription.MAX_STEPS);
+        long bytes = settings.number(RedisDescription.MAX_MEMORY);
         // An entry that does not fit the heap would end every replica, and again at each start.
         bytes = Math.min(budgetBytes, bytes == 0 ? MAX_DERIVED_MEMORY_BYTES : bytes);
         return isLong
@@ -39,13 +39,13 @@ public record Limits(int steps, long memoryBytes, boolean isLong, boolean isFull
     }
 
     public BudgetExceeded stepsExceeded() {
-        return exceeded(steps + " steps", ClusterSetting.REDIS_MAX_STEPS.settingName());
+        return exceeded(steps + " steps", RedisDescription.MAX_STEPS.settingName());
     }
 
     public BudgetExceeded memoryExceeded() {
         return exceeded(
                 memoryBytes + " bytes of memory",
-                ClusterSetting.REDIS_MAX_MEMORY.settingName() + " and the nodes' memory_budget");
+                RedisDescription.MAX_MEMORY.settingName() + " and the nodes' memory_budget");
     }
 
     private static BudgetExceeded exceeded(String amount, String setting) {

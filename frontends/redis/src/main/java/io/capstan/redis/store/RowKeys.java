@@ -1,9 +1,9 @@
 package io.capstan.redis.store;
 
+import io.capstan.client.gateway.LoadingMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireWriter;
-import io.capstan.kernel.program.LoadingMark;
 import io.capstan.kernel.program.Partitions;
 
 /// The keys of a database's rows. All lie in one partition.

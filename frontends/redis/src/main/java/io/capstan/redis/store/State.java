@@ -1,10 +1,10 @@
 package io.capstan.redis.store;
 
+import io.capstan.client.gateway.LoadingMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
-import io.capstan.kernel.program.LoadingMark;
 import io.capstan.kernel.program.ProgramRows;
 import io.capstan.redis.resp.RedisError;
 

@@ -3,13 +3,13 @@ package io.capstan.redis.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.client.gateway.LoadingMark;
+import io.capstan.client.gateway.RedisFlush;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.program.HistoryEpoch;
-import io.capstan.kernel.program.LoadingMark;
-import io.capstan.kernel.program.RedisFlush;
 import io.capstan.redis.TestDatabase;
 import io.capstan.redis.command.Call;
 import io.capstan.redis.data.SessionSteps;

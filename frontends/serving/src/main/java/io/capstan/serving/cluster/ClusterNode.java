@@ -1,5 +1,6 @@
 package io.capstan.serving.cluster;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Locality;
 import java.util.Optional;

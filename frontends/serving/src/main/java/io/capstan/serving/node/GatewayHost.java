@@ -1,6 +1,7 @@
 package io.capstan.serving.node;
 
 import io.capstan.client.Requester;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.format.Feature;
@@ -16,7 +17,6 @@ import io.capstan.serving.cluster.BackgroundJobs;
 import io.capstan.serving.cluster.Backpressure;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.cluster.ClusterView;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.serving.session.User;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.capstan.serving.node;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.ClusterSettings;
@@ -25,7 +26,6 @@ import io.capstan.node.host.ClusterKnowledge;
 import io.capstan.node.host.Host;
 import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.serving.cluster.ClusterView;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.cluster.GatewayLoop;
 import java.time.Duration;
 import java.util.ArrayList;

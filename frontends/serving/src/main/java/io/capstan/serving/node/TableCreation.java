@@ -6,6 +6,8 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.Feature;
+import io.capstan.core.gateway.GatewayTraits;
+import io.capstan.core.gateway.Gateways;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Placement;
@@ -97,9 +99,8 @@ record TableCreation(PortCluster cluster, String name, Map<String, String> optio
         return Promise.repeat(() -> poll(table.id(), untilNanos));
     }
 
-    /// Only Redis's tables are also created by users.
     private String remedy() {
-        return GatewayTables.isOfRedis(name, true)
+        return Gateways.claiming(name).filter(GatewayTraits::hasTablesOfUsers).isPresent()
                 ? "save its rows if you need them, run 'capstan table drop "
                         + name
                         + "', and to choose options 'capstan table create "

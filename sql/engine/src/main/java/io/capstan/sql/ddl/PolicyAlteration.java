@@ -4,7 +4,7 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
-import io.capstan.core.policy.Frontend;
+import io.capstan.core.policy.FrontendCard;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
@@ -313,7 +313,7 @@ record PolicyAlteration(SchemaEdit edit) {
                 instanceof ParseResult.Value<Guarantees>(Guarantees guarantees))
             edit.notice(
                     Notice.of(
-                            Frontend.SQL.card(keyspace, guarantees, placement).format(title)
+                            FrontendCard.ofSql(keyspace, guarantees, placement).format(title)
                                     + GuaranteeCard.systemGroupLine(
                                             guarantees, store().systemVoters())
                                     + moreLines));

@@ -3,8 +3,8 @@ package io.capstan.acceptance.start;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.server.Addresses;
-import io.capstan.serving.cluster.GatewayKind;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;

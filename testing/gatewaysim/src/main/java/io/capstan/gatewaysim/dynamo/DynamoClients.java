@@ -1,12 +1,12 @@
 package io.capstan.gatewaysim.dynamo;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.dynamo.DynamoGateway;
 import io.capstan.json.Json;
 import io.capstan.json.JsonText;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.http.Header;
 import io.capstan.sim.gateway.GatewayNodes;
 import io.capstan.sim.gateway.HttpCall;

@@ -1,5 +1,6 @@
 package io.capstan.gatewaysim.etcd;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
 import io.capstan.etcd.EtcdGateway;
@@ -8,7 +9,6 @@ import io.capstan.etcd.message.Header;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Status;
 import io.capstan.recording.operation.ClientOperation;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayNodes;
 import io.capstan.sim.gateway.HttpCall;
 import io.capstan.sim.invariant.ViolationCollector;

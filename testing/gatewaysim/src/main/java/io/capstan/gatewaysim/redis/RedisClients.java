@@ -1,10 +1,10 @@
 package io.capstan.gatewaysim.redis;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.random.Randomness;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.redis.RedisGateway;
 import io.capstan.redis.resp.Reply;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayNodes;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.ExternalWorkload;

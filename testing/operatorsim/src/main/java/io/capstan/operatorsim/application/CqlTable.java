@@ -1,5 +1,6 @@
 package io.capstan.operatorsim.application;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.cql.CqlGateway;
 import io.capstan.cql.store.Level;
@@ -8,7 +9,6 @@ import io.capstan.gatewaysim.cql.CqlCall;
 import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
 import io.capstan.operatorsim.cluster.Machines;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayNodes;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.capstan.operatorsim.application;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.dynamo.DynamoGateway;
 import io.capstan.gatewaysim.dynamo.Reply;
@@ -7,7 +8,6 @@ import io.capstan.json.Json;
 import io.capstan.json.JsonText;
 import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.http.Header;
 import io.capstan.sim.gateway.GatewayNodes;
 import io.capstan.sim.gateway.HttpCall;

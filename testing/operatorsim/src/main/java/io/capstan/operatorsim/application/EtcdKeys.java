@@ -1,5 +1,6 @@
 package io.capstan.operatorsim.application;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.etcd.EtcdGateway;
 import io.capstan.etcd.call.Keyspace;
@@ -12,7 +13,6 @@ import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
 import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayNodes;
 import io.capstan.sim.gateway.HttpCall;
 import io.capstan.sim.invariant.ViolationCollector;

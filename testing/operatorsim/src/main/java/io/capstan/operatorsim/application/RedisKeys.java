@@ -1,12 +1,12 @@
 package io.capstan.operatorsim.application;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.gatewaysim.redis.RedisConnection;
 import io.capstan.gatewaysim.redis.Replies;
 import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
 import io.capstan.redis.RedisGateway;
 import io.capstan.redis.resp.Reply;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayNodes;
 import io.capstan.sim.invariant.ViolationCollector;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.capstan.operatorsim.cluster;
 
 import io.capstan.backup.BackupException;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterJobs;
@@ -13,7 +14,6 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayNodes;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.CampaignOverrides;

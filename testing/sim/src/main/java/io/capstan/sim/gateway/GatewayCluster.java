@@ -1,6 +1,7 @@
 package io.capstan.sim.gateway;
 
 import io.capstan.client.Promise;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
@@ -9,7 +10,6 @@ import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.network.LinkProfile;
 import io.capstan.sim.world.World;
 import io.capstan.sim.world.WorldObserver;

@@ -1,5 +1,6 @@
 package io.capstan.sim.gateway;
 
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
 import io.capstan.serving.Gateway;
@@ -7,7 +8,6 @@ import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.InsecureClient;
 import io.capstan.serving.access.InsecureUsers;
 import io.capstan.serving.access.RemoteClient;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.http.Header;
 import io.capstan.serving.node.GatewayHost;
 import io.capstan.serving.node.PortAccess;

@@ -3,6 +3,7 @@ package io.capstan.sim.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.RequestFailure;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -13,7 +14,6 @@ import io.capstan.core.request.Outcome;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.Cluster;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.http.GrpcCall;
 import io.capstan.serving.http.GrpcStatus;
 import io.capstan.sim.fault.FaultKind;

@@ -53,8 +53,8 @@ public record TableLayout(
         return switch (other) {
             case SYSTEM_GROUP, SYSTEM_GROUP_COPY -> TableId.SYSTEM;
             case SQL_CATALOG, SQL_CATALOG_COPY -> named("sql\\.capstan");
-            case CQL_REGISTERS -> named("cql-paxos\\..*");
-            case CQL_BATCH_LOG -> named("cql-batches");
+            case REGISTERS -> named("cql-paxos\\..*");
+            case BATCH_LOG -> named("cql-batches");
         };
     }
 

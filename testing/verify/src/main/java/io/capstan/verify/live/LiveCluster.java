@@ -2,8 +2,8 @@ package io.capstan.verify.live;
 
 import io.capstan.client.net.Address;
 import io.capstan.core.locality.Locality;
-import io.capstan.core.policy.Frontend;
 import io.capstan.verify.live.host.HostNetwork;
+import io.capstan.verify.live.wire.Frontend;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,10 +14,10 @@ import io.capstan.core.locality.Locality;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.AccessMode;
 import io.capstan.core.policy.Availability;
-import io.capstan.core.policy.Frontend;
 import io.capstan.core.policy.FrontendCard;
 import io.capstan.verify.judge.IncrementCheck;
 import io.capstan.verify.judge.TableLayout;
+import io.capstan.verify.live.wire.Frontend;
 import io.capstan.verify.live.wire.SqlSession;
 import io.capstan.verify.live.wire.WireFailure;
 import io.capstan.verify.live.wire.WireSession;
@@ -109,7 +109,7 @@ public final class WireTable {
     }
 
     private boolean canHoldRows(TableEntry table) {
-        return Frontend.of(table.name(), table.policy()).equals(Optional.of(frontend));
+        return frontend.isDataName(table.name());
     }
 
     private void awaitLocalities(CapstanClient client) throws InterruptedException {

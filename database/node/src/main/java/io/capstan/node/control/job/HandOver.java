@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 /// | `raft`; `quorum` that is linearizable or conditional | safe | safe |
 /// | `quorum` with a quorum of one, or sloppy | not safe | must wait for it |
 /// | `quorum` with `local_majority` | not safe if the silent ones are a majority in a region | must wait for it then |
-/// | `quorum` with majorities, of SQL or DynamoDB ([WeakerWrites]) | safe | safe |
+/// | `quorum` with majorities, of SQL or some gateways ([WeakerWrites]) | safe | safe |
 /// | any other `quorum` with majorities | not safe, because a request may ask for `one` | safe |
 final class HandOver {
     private HandOver() {}

@@ -6,7 +6,7 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.policy.AccessMode;
-import io.capstan.core.policy.Frontend;
+import io.capstan.verify.live.wire.Frontend;
 import io.capstan.verify.live.wire.SqlSession;
 import io.capstan.verify.live.wire.WireFailure;
 import io.capstan.verify.live.wire.WireSession;

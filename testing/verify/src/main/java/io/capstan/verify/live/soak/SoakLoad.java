@@ -3,7 +3,7 @@ package io.capstan.verify.live.soak;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientBuilder;
-import io.capstan.core.policy.Frontend;
+import io.capstan.verify.live.wire.Frontend;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;

@@ -1,7 +1,6 @@
 package io.capstan.verify.live.wire;
 
 import io.capstan.client.net.Address;
-import io.capstan.core.policy.Frontend;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

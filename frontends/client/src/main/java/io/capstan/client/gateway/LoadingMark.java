@@ -1,4 +1,4 @@
-package io.capstan.kernel.program;
+package io.capstan.client.gateway;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;

@@ -1,10 +1,17 @@
-package io.capstan.core.policy;
+package io.capstan.client.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.AccessMode;
+import io.capstan.core.policy.Availability;
+import io.capstan.core.policy.FrontendCard;
+import io.capstan.core.policy.GuaranteeCard;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -25,9 +32,7 @@ class FrontendCardTest {
     @Test
     void aSqlWriteNeedsTheReplicasOfARead() {
         FrontendCard card =
-                derived(
-                        Frontend.SQL,
-                        table("replication=quorum conflict=lww read_quorum=3 write_quorum=1"));
+                sqlCard(table("replication=quorum conflict=lww read_quorum=3 write_quorum=1"));
         assertThat(card.promisesOf(Availability.Kind.WRITE))
                 .singleElement()
                 .matches(write -> write.needs().replicas() == 3);
@@ -57,8 +62,8 @@ class FrontendCardTest {
     @Test
     void aFloorRemovesTheWeakMode() {
         Guarantees table = table("consistency_floor=linearizable");
-        assertThat(derived(Frontend.SQL, table).modes()).allMatch(AccessMode::isLinearizable);
-        assertThat(derived(Frontend.ETCD, table).modes()).allMatch(AccessMode::isLinearizable);
+        assertThat(sqlCard(table).modes()).allMatch(AccessMode::isLinearizable);
+        assertThat(new EtcdDescription().card(table).modes()).allMatch(AccessMode::isLinearizable);
     }
 
     @Test
@@ -70,7 +75,8 @@ class FrontendCardTest {
     @Test
     void theTextFollowsThePromises() {
         assertThat(
-                        derived(Frontend.ETCD, table("replicas=3"))
+                        new EtcdDescription()
+                                .card(table("replicas=3"))
                                 .claimingAvailability()
                                 .format("keys"))
                 .contains(
@@ -86,8 +92,8 @@ class FrontendCardTest {
                 .contains("and a majority of the database's catalog serves reads, writes");
     }
 
-    private static FrontendCard derived(Frontend frontend, Guarantees table) {
-        return frontend.card(frontend.word() + ".shop", table, Placement.NONE);
+    private static FrontendCard sqlCard(Guarantees table) {
+        return FrontendCard.ofSql("sql.shop", table, Placement.NONE);
     }
 
     private static String card(String name, String options) {

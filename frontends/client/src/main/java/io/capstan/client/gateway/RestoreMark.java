@@ -1,4 +1,4 @@
-package io.capstan.kernel.cell;
+package io.capstan.client.gateway;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;

@@ -1,8 +1,9 @@
-package io.capstan.kernel.program;
+package io.capstan.client.gateway;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.request.ProgramCall;
+import io.capstan.core.shard.KeyRange;
 
 /// The call with which a restore deletes all keys of a database of Redis in one step, as `FLUSHDB`
 /// does. The table stays, and so neither commands nor evictions meet a part of a key.
@@ -11,10 +12,12 @@ public final class RedisFlush {
     /// The only byte of its arguments.
     public static final int STEP = 5;
 
+    private static final Bytes PARTITION = LoadingMark.KEY.slice(0, Long.BYTES);
+
     public static final ProgramCall CALL =
             new ProgramCall(
-                    ShardPrograms.FIRST_OF_REDIS,
-                    Partitions.around(LoadingMark.KEY),
+                    RedisDescription.FIRST_PROGRAM,
+                    new KeyRange(PARTITION, PARTITION.prefixEnd()),
                     Bytes.wrap(new byte[] {STEP}));
 
     private RedisFlush() {}

@@ -1,11 +1,15 @@
-package io.capstan.core.catalog;
+package io.capstan.client.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.catalog.GatewayAddresses;
+import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.gateway.GatewayTraits;
+import io.capstan.core.gateway.Gateways;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.policy.GatewayTables;
 import java.util.List;
@@ -13,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GatewayRowsTest {
@@ -89,5 +94,44 @@ class GatewayRowsTest {
     void aLimitOnAKeyspaceCoversItsTables() {
         assertThat(new RateLimit("cql.shop", "", 1).covers("cql.shop.items.01020304")).isTrue();
         assertThat(new RateLimit("cql.shop", "", 1).covers("cql.shops.items.01020304")).isFalse();
+    }
+
+    @Test
+    void theLongestNamesOfGatewaysCanBeGranted() {
+        assertThat(Grant.on(Privilege.READ, "dynamodb." + "t".repeat(255)).problem()).isEmpty();
+        assertThat(
+                        Grant.on(Privilege.READ, "cql." + "k".repeat(48) + "." + "t".repeat(222))
+                                .problem())
+                .isEmpty();
+        assertThat(Grant.on(Privilege.READ, "t".repeat(64)).problem()).isPresent();
+    }
+
+    @Test
+    void theDescriptionsKeepWhatStoredDataReliesOn() {
+        assertThat(GatewayTables.whyOneShard("cql-schema", true)).isPresent();
+        assertThat(
+                        Stream.of(
+                                        "etcd.keys",
+                                        "etcd-tokens",
+                                        "dynamodb.t",
+                                        "dynamodb-tables",
+                                        "cql.k.t",
+                                        "redis.0")
+                                .filter(table ->
+                                        Gateways.claiming(table).orElseThrow().keepsEpochs(table)))
+                .containsExactly("etcd.keys", "dynamodb.t", "redis.0");
+        assertThat(
+                        Stream.of(16, 32, 63, 64, 79)
+                                .map(kind ->
+                                        Gateways.ofProgram(kind).orElseThrow().feature().since()))
+                .containsExactly(13, 13, 13, 14, 14);
+    }
+
+    @Test
+    void noTwoGatewaysShareAProgram() {
+        assertThat(Gateways.ALL)
+                .extracting(GatewayTraits::firstProgram)
+                .doesNotHaveDuplicates()
+                .allMatch(first -> first > 0 && first % 16 == 0);
     }
 }

@@ -1,0 +1,43 @@
+package io.capstan.client.gateway;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.catalog.ClusterSetting;
+import io.capstan.core.gateway.GatewayTraits;
+import io.capstan.core.policy.FrontendCard;
+import java.util.List;
+
+/// All that code outside a gateway's module knows of it: its tables, cards, settings and port, and
+/// what a restore leaves alone.
+@Internal
+public interface GatewayDescription
+        extends GatewayTraits, FrontendCard.Source, ClusterSetting.Source {
+    /// The port of a gateway.
+    ///
+    /// @param server the system whose clients connect
+    /// @param usualNumber where they expect it
+    /// @param isOverHttp otherwise they speak a protocol of their own over TCP
+    record Port(String server, int usualNumber, boolean isOverHttp) {}
+
+    Port port();
+
+    /// Whether its protocol can tell clients only IP addresses of other nodes.
+    default boolean advertisesOnlyIpAddresses() {
+        return false;
+    }
+
+    @Override
+    default List<ClusterSetting> settings() {
+        return List.of();
+    }
+
+    /// Whether the table describes the present, so that a restore neither writes nor drops it.
+    default boolean staysInRestore(String table) {
+        return false;
+    }
+
+    /// The same for one row.
+    default boolean staysInRestore(String table, Bytes key) {
+        return false;
+    }
+}
