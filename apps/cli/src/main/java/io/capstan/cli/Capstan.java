@@ -15,6 +15,7 @@ import io.capstan.cli.doctor.DoctorCommand;
 import io.capstan.cli.fault.FaultCommand;
 import io.capstan.cli.feed.FeedCommand;
 import io.capstan.cli.feed.SinkCommand;
+import io.capstan.cli.help.CommandGroups;
 import io.capstan.cli.help.CompletionCommand;
 import io.capstan.cli.help.HelpCommand;
 import io.capstan.cli.job.JobCommand;
@@ -87,7 +88,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
         footer = {
             "",
             "Exit codes: 0 ok, 1 failed or violated, 2 unknown, 64 usage, 70 internal error.",
-            "See also:   README.md, docs/internals/architecture.md"
+            "",
+            "First steps: run 'capstan demo', and then 'capstan sql' in a second terminal.",
+            "The guide:   ${sys:capstan.root:-.}/docs/start.md"
         })
 public final class Capstan {
     /// Commands that examine all other commands.
@@ -129,6 +132,7 @@ public final class Capstan {
         capstan.getSubcommands()
                 .values()
                 .forEach(verb -> verb.getCommandSpec().versionProvider(new Version()));
+        CommandGroups.applyTo(capstan);
         return configured(capstan, terminal);
     }
 
@@ -147,7 +151,7 @@ public final class Capstan {
         return verb == null || needsAll ? verbs : Map.of(first, verb);
     }
 
-    /// Registers every command, in the order of `help`.
+    /// Registers every command. [CommandGroups] orders them for `help`.
     private static Map<String, Supplier<Object>> commands(Terminal terminal) {
         Map<String, Supplier<Object>> verbs = new LinkedHashMap<>();
         verbs.put("demo", () -> new DemoCommand(terminal));

@@ -218,4 +218,13 @@ class CapstanTest {
             throw new IllegalStateException("the ledger does not add up");
         }
     }
+
+    @Test
+    void helpHasEveryCommandInAGroupAndEndsWithTheFirstSteps() {
+        run("--help");
+        assertThat(out.toString())
+                .containsSubsequence(
+                        "Try it:", "demo", "Work with data:", "sql", "First steps:", "start.md")
+                .containsPattern("Other:\\n  completion .*\\n(    .*\\n)?  help .*\\n\\n");
+    }
 }

@@ -5,7 +5,6 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
-import io.capstan.core.access.Grant;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.sql.error.SqlException;
@@ -14,52 +13,31 @@ import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
-import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TablePartitions;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A SQL table with `partitioning = 'directory'`, as a command names it.
 ///
 /// @param name as grants have it: `shop/public/orders`
 public record SqlDirectoryTable(String name, TablePartitions partitions) {
-    /// Takes that name, or a SQL name such as `orders`, `public.orders`, `shop.orders` or
-    /// `shop.public.orders` if it fits only one table. Databases that the client may not read are
-    /// left out.
+    /// See [NamedSqlTable#find]. Databases that the client may not read are left out.
     public static Optional<SqlDirectoryTable> find(CapstanClient client, String typed) {
-        List<SqlDirectoryTable> found = new ArrayList<>();
-        for (String database : databases(client)) {
-            SqlCatalog catalog = catalog(client, database);
-            for (TableDefinition table : catalog.tables()) {
-                if (!table.storage().isDirectory()) continue;
-                String schema = catalog.schema(table.schemaOid()).name();
-                String name = Grant.sqlName(database, schema, table.name());
-                if (typed.equals(name)
-                        || Stream.of(
-                                        "",
-                                        schema + ".",
-                                        database + ".",
-                                        database + "." + schema + ".")
-                                .anyMatch(start -> typed.equals(start + table.name())))
-                    found.add(new SqlDirectoryTable(name, new TablePartitions(table)));
-            }
-        }
-        if (found.size() <= 1) return found.stream().findFirst();
-        throw CapstanException.refused(
-                ErrorCode.UNKNOWN_TABLE,
-                "several SQL tables are named '"
-                        + typed
-                        + "'; choose from "
-                        + found.stream()
-                                .map(SqlDirectoryTable::name)
-                                .collect(Collectors.joining(", ")));
+        List<NamedSqlTable> all =
+                databases(client).stream()
+                        .flatMap(database ->
+                                NamedSqlTable.in(database, catalog(client, database)).stream())
+                        .filter(table -> table.definition().storage().isDirectory())
+                        .toList();
+        return NamedSqlTable.find(all, typed)
+                .map(table ->
+                        new SqlDirectoryTable(
+                                table.path(), new TablePartitions(table.definition())));
     }
 
     /// Whether any of these key-value tables belongs to SQL.

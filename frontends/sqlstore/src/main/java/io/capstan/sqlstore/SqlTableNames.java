@@ -4,7 +4,6 @@ import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.Bytes;
-import io.capstan.core.access.Grant;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.wire.MalformedDataException;
@@ -83,16 +82,9 @@ public final class SqlTableNames {
 
     private static List<String> namesIn(CapstanClient client, String database, String keyspace) {
         try {
-            SqlCatalog catalog = catalog(client, database);
-            return catalog.tables().stream()
-                    .filter(table ->
-                            table.storage().keyspace().name().equals(keyspace)
-                                    && catalog.entry(table.schemaOid()).isPresent())
-                    .map(table ->
-                            Grant.sqlName(
-                                    database,
-                                    catalog.schema(table.schemaOid()).name(),
-                                    table.name()))
+            return NamedSqlTable.in(database, catalog(client, database)).stream()
+                    .filter(table -> table.keyspace().equals(keyspace))
+                    .map(NamedSqlTable::path)
                     .toList();
         } catch (CapstanException | MalformedDataException _) {
             return List.of(keyspace);

@@ -9,6 +9,7 @@ import io.capstan.client.net.job.JobCall;
 import io.capstan.client.net.job.JobRun;
 import io.capstan.client.net.job.StandingWork;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.JobNote;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.random.Randomness;
@@ -323,7 +324,7 @@ class SinkTest extends SimulatedSqlCases {
         assertThatThrownBy(() ->
                         act(client -> {
                             new StoredJobs(client).replace(former.job(), former.job().inNextRun(0));
-                            former.save(StandingJob.Checkpoint.NONE, "late");
+                            former.save(StandingJob.Checkpoint.NONE, JobNote.of("late"));
                         }))
                 .isInstanceOf(JobRun.Stopped.class);
     }

@@ -6,9 +6,13 @@ import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.VerificationResult;
 import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.SqlPath;
 import io.capstan.cli.common.Terminal;
+import io.capstan.sql.layout.KeyspaceNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -95,5 +99,16 @@ public final class BackupCommand {
             throw new BackupException("%s lacks the tables named above", backup.id());
         terminal.out().println(backup.id() + " is intact: " + BackupText.summary(backup));
         return ExitCode.OK;
+    }
+
+    /// Restoring its whole database instead would change other tables.
+    static void refuseOneSqlTable(ServerOptions server, String typed) {
+        Optional<SqlPath> path = SqlPath.parse(typed);
+        if (path.isPresent())
+            throw server.usage(
+                    "this command restores a whole database, "
+                            + KeyspaceNames.ofDatabase(path.get().database())
+                            + "; for one table, use capstan backup restore-table --table "
+                            + typed);
     }
 }

@@ -8,8 +8,11 @@ import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.core.consistency.Consistency;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +68,8 @@ final class CreateCommand implements Callable<Integer> {
     }
 
     private int create(CapstanClient client, BackupLocation target) {
+        List<String> groups =
+                tables.stream().map(table -> groupOf(client, table)).distinct().toList();
         Backups backups = new Backups(target);
         Optional<Manifest> base = since.map(id -> backups.find(id).requireManifest());
         Manifest backup =
@@ -72,7 +77,7 @@ final class CreateCommand implements Callable<Integer> {
                         terminal,
                         progress ->
                                 new BackupJob(client, target, progress)
-                                        .run(new TableSelection(tables), base, at));
+                                        .run(new TableSelection(groups), base, at));
         BackupText.warnings(backup, List.of()).forEach(terminal.err()::println);
         if (at.isPresent())
             BackupJob.warnings(backup, target)
@@ -89,5 +94,20 @@ final class CreateCommand implements Callable<Integer> {
                                         BackupText.summary(backup),
                                         BackupText.size(backup)));
         return backup.gaps().stream().anyMatch(Gap::isLeftOut) ? ExitCode.FAILED : ExitCode.OK;
+    }
+
+    /// The tables of a database or a gateway are useless without each other.
+    private String groupOf(CapstanClient client, String typed) {
+        if (typed.endsWith(".*")) return typed;
+        String stored = new TableResolver(client).storedName(typed, TableResolver.Use.INSPECT);
+        String group =
+                client.catalog(ReadOptions.at(Consistency.EVENTUAL)).tables().stream()
+                        .filter(table -> table.name().equals(stored))
+                        .map(TableSelection::nameFor)
+                        .findFirst()
+                        .orElse(typed);
+        if (!group.equals(typed))
+            terminal.err().println("note: " + typed + " is saved with all of " + group);
+        return group;
     }
 }

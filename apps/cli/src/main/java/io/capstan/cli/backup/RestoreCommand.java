@@ -114,6 +114,7 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        tables.forEach(table -> BackupCommand.refuseOneSqlTable(server, table));
         boolean hasTableOptions =
                 !tables.isEmpty()
                         || !newNames.isEmpty()

@@ -11,6 +11,7 @@ import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.job.TableExtract;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.SqlPath;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.sql.TableTransfer;
 import io.capstan.client.ReadOptions;
@@ -46,14 +47,14 @@ final class RestoreTableCommand implements Callable<Integer> {
     @Option(
             names = "--database",
             paramLabel = "NAME",
-            description = "The saved database (default: ${DEFAULT-VALUE}).")
-    private String database = "capstan";
+            description = "The saved database (default: that of --table, else capstan).")
+    private String database = "";
 
     @Option(
             names = "--table",
             required = true,
             paramLabel = "NAME",
-            description = "The saved table, written as in SQL.")
+            description = "The saved table, written as in SQL or as DATABASE/SCHEMA/TABLE.")
     private String table = "";
 
     @Option(
@@ -81,6 +82,9 @@ final class RestoreTableCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (database.isEmpty())
+            database = SqlPath.parse(table).map(SqlPath::database).orElse("capstan");
+        table = SqlPath.within(database, table);
         var selection = new TableSelection(List.of(KeyspaceNames.ofDatabase(database)));
         return from.withSource(
                 terminal,

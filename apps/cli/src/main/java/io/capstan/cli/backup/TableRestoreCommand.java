@@ -155,6 +155,7 @@ public final class TableRestoreCommand implements Callable<Integer> {
     }
 
     private void requireRestorable(CapstanClient client) {
+        BackupCommand.refuseOneSqlTable(server, name);
         if (name.endsWith(".*")
                 || client.tables().stream()
                         .anyMatch(

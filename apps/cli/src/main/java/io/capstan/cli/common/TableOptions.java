@@ -59,6 +59,11 @@ public final class TableOptions {
 
     /// Looks up a further table in the same way.
     public Table openNamed(CapstanClient client, String name) {
+        return new TableResolver(client)
+                .open(name, TableResolver.Use.OVERWRITE, stored -> openStored(client, stored));
+    }
+
+    private Table openStored(CapstanClient client, String name) {
         return findKnown(client, name)
                 .filter(found -> !found.policy().has(Trait.LEADER))
                 .orElseGet(() -> client.table(name, NEWEST))
@@ -78,10 +83,18 @@ public final class TableOptions {
     /// Looks up the table for a read. A read that accepts less than linearizable must not fail
     /// because the lookup needed a majority.
     public Table openTable(CapstanClient client, ConsistencyOptions read) {
-        if (!read.allowsWeakAnswer()) return openTable(client);
-        return findKnown(client, table)
+        return new TableResolver(client)
+                .open(
+                        table,
+                        TableResolver.Use.AS_A_WHOLE,
+                        stored -> openStored(client, stored, read));
+    }
+
+    private Table openStored(CapstanClient client, String name, ConsistencyOptions read) {
+        if (!read.allowsWeakAnswer()) return openStored(client, name);
+        return findKnown(client, name)
                 .map(found -> found.withReplicas(replies))
-                .orElseGet(() -> openTable(client));
+                .orElseGet(() -> openStored(client, name));
     }
 
     public boolean json() {

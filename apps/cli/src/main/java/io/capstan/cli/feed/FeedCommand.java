@@ -2,6 +2,7 @@ package io.capstan.cli.feed;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.SqlPath;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -56,7 +57,8 @@ public final class FeedCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "TABLE",
-            description = "A key-value table, or with --database [SCHEMA.]TABLE.")
+            description =
+                    "A key-value table, DATABASE/SCHEMA/TABLE, or with --database [SCHEMA.]TABLE.")
     private String table = "";
 
     @Option(
@@ -114,6 +116,8 @@ public final class FeedCommand implements Callable<Integer> {
     public Integer call() {
         if (cursor != null && (from != null || scan))
             throw server.usage("--cursor says where to start; omit --from and --scan");
+        if (database == null) database = SqlPath.parse(table).map(SqlPath::database).orElse(null);
+        if (database != null) table = SqlPath.within(database, table);
         if (database != null && !prefix.isEmpty())
             throw server.usage("a SQL table has no keys for --prefix; omit it");
         FeedOptions options = options();

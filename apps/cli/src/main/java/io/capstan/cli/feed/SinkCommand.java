@@ -4,6 +4,8 @@ import static io.capstan.sqlstore.sink.SinkDefinition.KIND;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.SqlPath;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.TextTable;
 import io.capstan.client.net.CapstanClient;
@@ -89,14 +91,16 @@ public final class SinkCommand implements Runnable {
                     @Nullable String prefix,
             @Option(names = "--no-wait", description = "Return once the sink is stored.")
                     boolean returnsAtOnce) {
-        SinkDefinition definition =
-                checked(
-                        server,
-                        () -> options.newSink(database, prefix == null ? sink.name : prefix));
+        Supplier<SinkDefinition> wanted =
+                () -> options.newSink(database, prefix == null ? sink.name : prefix);
+        var _ = checked(server, wanted); // A wrong usage shows without a cluster.
+
         Bytes connection = checked(server, options::connection);
         return server.withClient(
                 terminal,
                 client -> {
+                    options.resolveTables(new TableResolver(client));
+                    SinkDefinition definition = checked(server, wanted);
                     noteEarlierRows(sink.name);
                     new StandingJobs(client)
                             .create(
@@ -256,7 +260,8 @@ public final class SinkCommand implements Runnable {
     private static SinkDefinition edited(
             SinkDefinition sink, List<String> named, BiConsumer<Map<String, Long>, String> edit) {
         SortedMap<String, Long> tables = new TreeMap<>(sink.tables());
-        for (String table : named) {
+        for (String typed : named) {
+            String table = SqlPath.spelledAsIn(tables.keySet(), sink.database(), typed);
             if (!tables.containsKey(table))
                 throw new IllegalArgumentException(
                         "the sink has no table "

@@ -1,5 +1,7 @@
 package io.capstan.cli.feed;
 
+import io.capstan.cli.common.SqlPath;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.ParseResult;
@@ -85,14 +87,16 @@ final class SinkOptions {
             description = "What a table does if changes are missing (default: stop).")
     private @Nullable String onGap;
 
-    SinkDefinition newSink(String database, String topicPrefix) {
+    SinkDefinition newSink(String givenDatabase, String topicPrefix) {
         if (address.isEmpty() || tables.isEmpty())
             throw new IllegalArgumentException("a sink needs --to and at least one --table");
+        String database =
+                givenDatabase.isEmpty() ? SqlPath.databaseAmong(tables).orElse("") : givenDatabase;
         return appliedTo(
                 new SinkDefinition(
                         "",
                         database,
-                        new TreeMap<>(Map.of(tables.getFirst(), 0L)),
+                        new TreeMap<>(Map.of(SqlPath.within(database, tables.getFirst()), 0L)),
                         topicPrefix,
                         true,
                         Duration.ZERO,
@@ -105,7 +109,8 @@ final class SinkOptions {
             throw new IllegalArgumentException(
                     "--on-gap takes stop or resync, not '" + onGap + "'");
         SortedMap<String, Long> all = new TreeMap<>(sink.tables());
-        tables.forEach(table -> all.putIfAbsent(table, 0L));
+        tables.forEach(table ->
+                all.putIfAbsent(SqlPath.spelledAsIn(all.keySet(), sink.database(), table), 0L));
         return new SinkDefinition(
                 address.isEmpty() ? sink.target() : SinkConnection.shown(address),
                 sink.database(),
@@ -159,5 +164,9 @@ final class SinkOptions {
             case ParseResult.Invalid<Duration>(String why) ->
                     throw new IllegalArgumentException(why);
         };
+    }
+
+    void resolveTables(TableResolver resolver) {
+        tables = tables.stream().map(resolver::sqlPath).toList();
     }
 }

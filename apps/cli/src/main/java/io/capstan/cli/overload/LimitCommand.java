@@ -2,14 +2,17 @@ package io.capstan.cli.overload;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.TextTable;
+import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.RateLimit;
 import io.capstan.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,8 +51,21 @@ public final class LimitCommand implements Runnable {
                 description = "A user (default: all together).")
         private String user = "";
 
-        RateLimit limit(ServerOptions server, long perSecond) {
-            RateLimit limit = new RateLimit(table, user, perSecond);
+        /// A limit can name a table that is gone, or a part of a name, so only a path is resolved.
+        Function<CapstanClient, RateLimit> limit(ServerOptions server, long perSecond) {
+            if (table.contains("/"))
+                return client ->
+                        checked(
+                                server,
+                                new TableResolver(client)
+                                        .storedName(table, TableResolver.Use.AS_A_WHOLE),
+                                perSecond);
+            RateLimit limit = checked(server, table, perSecond);
+            return _ -> limit;
+        }
+
+        private RateLimit checked(ServerOptions server, String stored, long perSecond) {
+            RateLimit limit = new RateLimit(stored, user, perSecond);
             Optional<String> problem = limit.problem();
             if (problem.isPresent()) throw server.usage(problem.get());
             return limit;
@@ -73,11 +89,12 @@ public final class LimitCommand implements Runnable {
             @Parameters(paramLabel = "RATE", description = "Requests per second.") long rate) {
         if (rate < 1)
             throw server.usage("the rate is at least 1; capstan limit remove ends a limit");
-        RateLimit limit = subject.limit(server, rate);
+        var wanted = subject.limit(server, rate);
         return server.withClient(
                 terminal,
                 FIND_OUT,
                 client -> {
+                    RateLimit limit = wanted.apply(client);
                     new ClusterJobs(client).set(limit);
                     terminal.out()
                             .println(
@@ -91,10 +108,11 @@ public final class LimitCommand implements Runnable {
 
     @Command(name = "remove", description = "Removes a limit.", mixinStandardHelpOptions = true)
     int remove(@Mixin ServerOptions server, @Mixin Subject subject) {
-        RateLimit none = subject.limit(server, 0);
+        var wanted = subject.limit(server, 0);
         return server.withCatalog(
                 terminal,
                 (client, catalog) -> {
+                    RateLimit none = wanted.apply(client);
                     if (limits(catalog).stream().noneMatch(each -> each.hasSubjectOf(none))) {
                         terminal.err()
                                 .println(

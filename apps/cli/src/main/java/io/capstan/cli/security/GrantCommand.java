@@ -2,6 +2,7 @@ package io.capstan.cli.security;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -15,7 +16,6 @@ import io.capstan.sql.access.GrantsByName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -86,33 +86,26 @@ public final class GrantCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<RoleChange> changes = changes();
+        var _ = changes(); // A wrong usage shows without a cluster.
+
         return server.withClient(
                 terminal,
                 RoleSubcommands.FIND_OUT,
                 client -> {
+                    tables = new TableResolver(client).sqlPath(tables);
                     if (tables.matches("[^/*]+")
                             && client.tables().stream()
-                                    .noneMatch(table -> isStoredIn(table.name())))
+                                    .noneMatch(table -> TableResolver.holds(table.name(), tables)))
                         terminal.err().println(noteOfAbsence());
                     if (grants
                             && tables.matches("[^*]+")
                             && !tables.equals(Grant.MONITORING.tables()))
                         terminal.err().println("note: " + GrantsByName.consequence(tables));
-                    client.changeRoles(changes);
+                    client.changeRoles(changes());
                     printResult(client);
                     if (!grants) UnreachedNodes.warn(terminal, server);
                     return ExitCode.OK;
                 });
-    }
-
-    private boolean isStoredIn(String table) {
-        if (table.equals(tables)) return true;
-        if (tables.startsWith(TableDefinition.PREFIX))
-            return table.equals(
-                    TableDefinition.storageName(tables.substring(TableDefinition.PREFIX.length())));
-        return tables.startsWith(Storage.PREFIX)
-                && table.matches(Pattern.quote(Storage.shortened(tables)) + "\\.\\p{XDigit}{8}");
     }
 
     private String noteOfAbsence() {

@@ -2,6 +2,7 @@ package io.capstan.cli.shard;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
@@ -128,7 +129,12 @@ abstract sealed class BoundsCommand implements Callable<Integer> {
     private int run(CapstanClient client, @Nullable Bytes key) {
         ClusterCatalog catalog = client.catalog(ReadOptions.DEFAULT);
         List<ShardDescriptor> before = catalog.shards();
-        TableId table = key == null ? shard(before).table() : catalog.table(target).id();
+        TableId table =
+                key == null
+                        ? shard(before).table()
+                        : new TableResolver(client)
+                                .open(target, TableResolver.Use.AS_A_WHOLE, catalog::table)
+                                .id();
         ShardBounds bounds = new ShardBounds(client, this::showProgress);
         if (key == null) ofShard(bounds, shard(before));
         else atKey(bounds, before, table, key);

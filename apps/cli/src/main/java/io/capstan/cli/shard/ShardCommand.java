@@ -2,6 +2,7 @@ package io.capstan.cli.shard;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.client.net.CapstanClient;
@@ -75,7 +76,7 @@ public final class ShardCommand implements Runnable {
                 server,
                 (client, catalog, lines) -> {
                     Optional<ClusterReport> report = StatusQuery.of(server);
-                    List<ShardDescriptor> shards = shards(catalog, table);
+                    List<ShardDescriptor> shards = shards(client, catalog, table);
                     SqlKeyNames sqlNames = SqlKeyNames.of(client);
                     lines.of(
                                     shards,
@@ -153,7 +154,7 @@ public final class ShardCommand implements Runnable {
                 (client, catalog, lines) -> {
                     ShardVerifier verification = new ShardVerifier(client, lines);
                     int code = ExitCode.OK;
-                    for (ShardDescriptor shard : shards(catalog, table)) {
+                    for (ShardDescriptor shard : shards(client, catalog, table)) {
                         ShardVerifier.Finding finding = verification.verify(shard);
                         while (!finding.isEqual() && System.nanoTime() < until) {
                             LockSupport.parkNanos(this, PAUSE_NANOS);
@@ -184,10 +185,14 @@ public final class ShardCommand implements Runnable {
         };
     }
 
-    private static List<ShardDescriptor> shards(ClusterCatalog catalog, @Nullable String table) {
+    private static List<ShardDescriptor> shards(
+            CapstanClient client, ClusterCatalog catalog, @Nullable String table) {
         List<ShardDescriptor> all = catalog.shards();
         if (table == null) return all;
-        TableId id = catalog.table(table).id();
+        TableId id =
+                new TableResolver(client)
+                        .open(table, TableResolver.Use.INSPECT, catalog::table)
+                        .id();
         return all.stream().filter(shard -> shard.table().equals(id)).toList();
     }
 }

@@ -2,6 +2,7 @@ package io.capstan.cli.sql;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ProgressLine;
+import io.capstan.cli.common.SqlPath;
 import io.capstan.cli.common.Terminal;
 import java.io.PrintWriter;
 import java.sql.SQLException;
@@ -33,15 +34,19 @@ final class DatabaseCheck {
 
     /// Without names, it checks all databases and all tables. Returns the exit code.
     int run(List<String> databases, List<String> tables) throws SQLException {
-        String statement =
-                "CHECK (VERBOSE) "
-                        + (tables.isEmpty() ? "DATABASE" : "TABLE " + String.join(", ", tables));
+
         for (String database : databases.isEmpty() ? allDatabases() : databases)
-            check(database, statement);
+            check(database, statementFor(database, tables));
         if (!format.isForPeople() && !columns.isEmpty())
             format.print(new ResultTable(columns, problems), terminal.out());
         if (!problems.isEmpty()) return ExitCode.FAILED;
         return isIncomplete ? ExitCode.UNKNOWN : ExitCode.OK;
+    }
+
+    private static String statementFor(String database, List<String> tables) {
+        List<String> names = tables.stream().map(table -> SqlPath.within(database, table)).toList();
+        return "CHECK (VERBOSE) "
+                + (names.isEmpty() ? "DATABASE" : "TABLE " + String.join(", ", names));
     }
 
     private List<String> allDatabases() throws SQLException {

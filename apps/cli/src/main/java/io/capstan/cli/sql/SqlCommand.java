@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.LoginOptions;
+import io.capstan.cli.common.SqlPath;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.security.TlsContext;
@@ -148,7 +149,8 @@ public final class SqlCommand implements Callable<Integer> {
 
     private int check(SqlUrl target, OutputFormat format) {
         boolean isOneDatabase = !tables.isEmpty() || (url != null && SqlUrl.namesDatabase(url));
-        if (databases.isEmpty() && isOneDatabase) databases.add(target.database());
+        if (databases.isEmpty() && isOneDatabase)
+            databases.add(SqlPath.databaseAmong(tables).orElse(target.database()));
         try {
             return new DatabaseCheck(target, loginProperties(target), terminal, format)
                     .run(databases, tables);

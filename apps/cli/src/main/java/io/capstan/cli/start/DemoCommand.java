@@ -5,24 +5,20 @@ import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.security.DemoSecurity;
 import io.capstan.cli.sql.ShellSocketFactory;
-import io.capstan.cli.table.TableCommand;
 import io.capstan.client.ReadOptions;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClientBuilder;
 import io.capstan.client.net.ClusterPlacements;
-import io.capstan.client.net.Table;
 import io.capstan.console.Console;
 import io.capstan.console.lab.SampleTables;
 import io.capstan.core.catalog.NodeEntry;
-import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Locality;
-import io.capstan.core.locality.Placement;
-import io.capstan.node.Protocols;
 import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.Addresses;
 import io.capstan.server.ProgramClasses;
@@ -34,9 +30,9 @@ import io.capstan.server.local.LocalRegions;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.telemetry.AsyncLogHandler;
 import io.capstan.server.telemetry.LogFormat;
-import io.capstan.client.gateway.GatewayKind;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -204,6 +200,7 @@ public final class DemoCommand implements Callable<Integer> {
     private int run(LocalCluster cluster, Path folder, Shutdown shutdown) throws SQLException {
         for (RestartableNode node : cluster.nodes()) Console.mount(node, ConsoleSettings.DEMO);
         printNodes(cluster, folder);
+        printHints(cluster);
         awaitReady(cluster);
         String admin = Addresses.print(cluster.nodes().getFirst().runner().settings().admin());
         terminal.out().println("Console with fault lab: " + scheme() + admin + "/console");
@@ -245,14 +242,9 @@ public final class DemoCommand implements Callable<Integer> {
                                     + folder.resolve(node.name())
                                     + (locality.isNone() ? "" : "  " + locality));
         }
-        String server =
-                usesDefaultPort(cluster)
-                        ? ""
-                        : " --server " + cluster.entries().getFirst().address();
-        String sqlServer = "postgresql://capstan@" + String.join(",", cluster.sqlAddresses());
-        String url = sqlServer + "/capstan";
-        boolean defaultSqlPort = url.contains("@127.0.0.1:" + LocalPorts.SQL);
-        terminal.out().println("sql: " + url);
+
+        terminal.out()
+                .println("sql: " + sqlUrl(String.join(",", cluster.sqlAddresses()), "capstan"));
         for (GatewayKind kind : GatewayKind.values()) {
             String prefix = kind.isOverHttp() ? scheme() : "";
             terminal.out()
@@ -262,36 +254,47 @@ public final class DemoCommand implements Callable<Integer> {
                                     + prefix
                                     + String.join("," + prefix, cluster.gatewayAddresses(kind)));
         }
+    }
+
+    private static String sqlUrl(String hosts, String database) {
+        return "postgresql://capstan@" + hosts + "/" + database;
+    }
+
+    private List<String> thingsToTry(LocalCluster cluster) {
+        String server =
+                usesDefaultPort(cluster)
+                        ? ""
+                        : " --server " + cluster.entries().getFirst().address();
+        String sqlPort = cluster.sqlAddresses().getFirst();
+        String url =
+                sample || !sqlPort.endsWith(":" + LocalPorts.SQL)
+                        ? " " + sqlUrl(sqlPort, sample ? SampleDatabase.NAME : "capstan")
+                        : "";
+        return List.of(
+                "sql" + url + (sample ? " -c 'SELECT * FROM books'" : ""),
+                "kv put hello world" + server,
+                "table show carts" + server);
+    }
+
+    private void printHints(LocalCluster cluster) {
         terminal.out().println();
         terminal.out().println("Try:");
         security.map(DemoSecurity::shellLines)
                 .orElse(List.of())
                 .forEach(line -> terminal.out().println("  " + line));
-        if (sample)
-            terminal.out()
-                    .println(
-                            "  ./capstan sql "
-                                    + sqlServer
-                                    + "/"
-                                    + SampleDatabase.NAME
-                                    + " -c 'SELECT * FROM books'");
-        terminal.out().println("  ./capstan sql" + (defaultSqlPort ? "" : " " + url));
-        terminal.out().println("  psql " + url);
-        terminal.out().println("  ./capstan kv put hello world" + server);
-        terminal.out().println("  ./capstan kv get hello" + server);
-        terminal.out().println("  ./capstan kv put ann milk --table carts" + server);
-        terminal.out().println("  ./capstan status" + server);
-        if (nodes > 1) terminal.out().println("  ./capstan fault cut n1" + server);
+        String launcher = Files.isRegularFile(Path.of("capstan")) ? "./capstan" : "capstan";
+        thingsToTry(cluster)
+                .forEach(words -> terminal.out().println("  " + launcher + " " + words));
+        terminal.out().println();
         if (regions > 1)
             terminal.out()
                     .println(
                             "Between regions a message takes "
                                     + LocalRegions.DELAY.toMillis()
                                     + " ms. Writes wait for a second region; reads at eventual do not.");
-        if (!sample) terminal.out().println("--sample adds a small SQL database to query.");
+
         if (keep == null)
             terminal.out().println("The data is deleted when the demo ends; --keep DIR keeps it.");
-        terminal.out().println();
         terminal.out().flush();
     }
 
@@ -318,20 +321,7 @@ public final class DemoCommand implements Callable<Integer> {
         try (CapstanClient client = builder.build()) {
             security.ifPresent(demo -> demo.createUser(client));
             if (regions > 0) awaitLocalities(client, cluster.nodes().size());
-            for (Table table : new SampleTables(client, replicas).createAndAwait()) {
-                terminal.out()
-                        .println(
-                                TableCommand.card(
-                                                table.entry(),
-                                                Placement.NONE,
-                                                SystemGroupSize.forNodes(nodes))
-                                        + ClusterPlacements.card(
-                                                        client.catalog(ReadOptions.DEFAULT),
-                                                        table.entry(),
-                                                        Protocols.REGISTRY)
-                                                .lines());
-                terminal.out().println();
-            }
+            var _ = new SampleTables(client, replicas).createAndAwait();
             if (sample) createSample(cluster, client);
         }
     }

@@ -2,6 +2,7 @@ package io.capstan.cli.table;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
@@ -112,7 +113,7 @@ final class TableAlterCommand implements Callable<Integer> {
     }
 
     private int place(CapstanClient client, SortedMap<String, String> options) {
-        TableEntry table = client.table(name).entry();
+        TableEntry table = resolve(client);
         noteTablesThatStay(client);
         // SQL's statements stay within a region only if its own catalog has the placement too.
         if (KeyspaceNames.databaseOf(name).isPresent()
@@ -154,7 +155,7 @@ final class TableAlterCommand implements Callable<Integer> {
     }
 
     private int alter(CapstanClient client) {
-        TableEntry old = client.table(name).entry();
+        TableEntry old = resolve(client);
         var rules = new CopyRules(Protocols.REGISTRY, name, old.policy());
         boolean copies = rules.needsCopy(flags.given());
         boolean converts = copies && rules.hasSqlCells();
@@ -278,5 +279,16 @@ final class TableAlterCommand implements Callable<Integer> {
     private static String value(TablePolicy policy, String option) {
         return PolicyOptions.toOptions(policy)
                 .getOrDefault(option, option.equals("commit_wait") ? "off" : "none");
+    }
+
+    private TableEntry resolve(CapstanClient client) {
+        TableEntry table =
+                new TableResolver(client)
+                        .open(
+                                name,
+                                TableResolver.Use.AS_A_WHOLE,
+                                stored -> client.table(stored).entry());
+        name = table.name();
+        return table;
     }
 }

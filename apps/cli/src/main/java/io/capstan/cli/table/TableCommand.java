@@ -1,12 +1,10 @@
 package io.capstan.cli.table;
 
-import io.capstan.core.gateway.Gateways;
-import java.util.Optional;
-import io.capstan.core.gateway.GatewayTraits;
 import static java.util.Objects.requireNonNull;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
@@ -20,6 +18,8 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.gateway.GatewayTraits;
+import io.capstan.core.gateway.Gateways;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Localities;
@@ -41,6 +41,7 @@ import io.capstan.sqlstore.SqlTableNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -92,7 +93,9 @@ public final class TableCommand implements Runnable {
             @Parameters(paramLabel = "NAME", description = "The table's name.") String name,
             @Mixin PlacementFlags placementFlags,
             @Option(names = "--json", description = "Print JSON.") boolean json) {
-        SortedMap<String, String> placement = placementFlags.given(server); Optional<GatewayTraits> gateway = Gateways.claiming(name).filter(GatewayTraits::hasTablesOfUsers);
+        SortedMap<String, String> placement = placementFlags.given(server);
+        Optional<GatewayTraits> gateway =
+                Gateways.claiming(name).filter(GatewayTraits::hasTablesOfUsers);
         TablePolicy policy =
                 switch (DirectoryOptions.parse(
                         GatewayTables.withDefaults(name, flags.given()), Protocols.REGISTRY)) {
@@ -113,7 +116,8 @@ public final class TableCommand implements Runnable {
                     if (DirectoryOptions.namesDirectory(flags.given()))
                         new Directories(client)
                                 .create(creation, placement, PartitionLayout.KEY_VALUE);
-                    else if (gateway.isPresent() && policy.keepsPrefixes()
+                    else if (gateway.isPresent()
+                            && policy.keepsPrefixes()
                             && !flags.given().containsKey("replicas"))
                         createGrowing(client, creation, placement);
                     else new ClusterPlacements(client).create(creation, placement);
@@ -121,7 +125,9 @@ public final class TableCommand implements Runnable {
                     if (gateway.isPresent() && !policy.keepsPrefixes())
                         terminal.err()
                                 .println(
-                                        "note: " + gateway.get().displayName() + "'s port cannot use this table; it needs one with --partitioning prefix");
+                                        "note: "
+                                                + gateway.get().displayName()
+                                                + "'s port cannot use this table; it needs one with --partitioning prefix");
                     if (lacksSpares(client, table))
                         terminal.err()
                                 .println(
@@ -203,8 +209,10 @@ public final class TableCommand implements Runnable {
             @Option(names = "--json", description = "Print JSON.") boolean json) {
         return server.withCatalog(
                 terminal,
-                (_, map) -> {
-                    TableEntry table = map.table(name);
+                (client, map) -> {
+                    TableEntry table =
+                            new TableResolver(client)
+                                    .open(name, TableResolver.Use.INSPECT, map::table);
                     terminal.out()
                             .println(
                                     describe(
@@ -231,6 +239,7 @@ public final class TableCommand implements Runnable {
                 server,
                 name,
                 client -> {
+                    var _ = new TableResolver(client).storedName(name, TableResolver.Use.OVERWRITE);
                     new DropRisk(client, name)
                             .warning()
                             .ifPresent(text -> terminal.err().println("warning: " + text));

@@ -1,5 +1,6 @@
 package io.capstan.cli.txn;
 
+import io.capstan.cli.common.TableResolver;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -147,9 +148,15 @@ final class ScriptRunner {
 
     private Table openTable(String name) {
         Table table =
-                client.table(
-                        name,
-                        ReadOptions.at(Consistency.LINEARIZABLE).orElse(Consistency.EVENTUAL));
+                new TableResolver(client)
+                        .open(
+                                name,
+                                TableResolver.Use.OVERWRITE,
+                                stored ->
+                                        client.table(
+                                                stored,
+                                                ReadOptions.at(Consistency.LINEARIZABLE)
+                                                        .orElse(Consistency.EVENTUAL)));
         Optional<Outcome.Refused> refusal = TransactionalTables.refusal(table.entry());
         if (refusal.isPresent())
             throw CapstanException.refused(refusal.get().code(), refusal.get().message());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.capstan.cli.common.TableResolver;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
@@ -172,5 +173,36 @@ abstract class PolicyCases {
         }
         assertThat(run(connection, "select n from visits")).isEqualTo("3");
         run(connection, "drop table visits");
+    }
+
+    @Test
+    void commandsTakeATableByTheNamesThatTheyPrint() throws SQLException {
+        run(
+                connection,
+                "create table apart (id int primary key) with (partitioning = 'hash', shards = 1); create table beside (id int primary key)");
+        String database = run(connection, "select current_database()");
+        String path = database + "/public/apart";
+        try (CapstanClient client = cluster.javaClient()) {
+            var names = new TableResolver(client);
+            String stored = names.storedName(path, TableResolver.Use.AS_A_WHOLE);
+            assertThat(names.sqlPath(stored)).isEqualTo(path).isNotEqualTo(stored);
+            for (String command :
+                    List.of(
+                            "table show " + path,
+                            "shard list public.apart",
+                            "table alter " + path + " --version-age 1h --dry-run"))
+                assertThat(cluster.runCommand(command)).contains(stored);
+            assertThat(names.storedName("apart", TableResolver.Use.INSPECT)).isEqualTo("apart");
+            assertThatThrownBy(() -> names.storedName(path, TableResolver.Use.OVERWRITE))
+                    .hasMessageContaining("bypass");
+            assertThatThrownBy(
+                            () -> names.storedName("public.beside", TableResolver.Use.AS_A_WHOLE))
+                    .hasMessageContaining("other tables");
+            run(connection, "create schema second; create table second.apart (id int primary key)");
+            assertThatThrownBy(
+                            () -> names.storedName(database + ".apart", TableResolver.Use.INSPECT))
+                    .hasMessageContaining("several");
+        }
+        run(connection, "drop table apart, beside; drop schema second cascade");
     }
 }

@@ -1,0 +1,173 @@
+package io.capstan.cli.common;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.cql.row.Storage;
+import io.capstan.dynamo.table.TableDefinition;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.StoredTableNames;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sqlstore.NamedSqlTable;
+import io.capstan.sqlstore.SqlTableNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/// Finds a table by any name that a command prints: that of the stored table, that of a SQL table
+/// ([NamedSqlTable]), or the one under which a gateway's table is granted.
+///
+/// Invariants
+/// 1. The name of a stored table means that table, and so does every name without a dot or a slash.
+/// 2. A name that fits several tables is refused.
+/// 3. No command changes more than the table that was named.
+public record TableResolver(CapstanClient client) {
+    private static final ReadOptions NEWEST =
+            ReadOptions.at(Consistency.LINEARIZABLE).orElse(Consistency.EVENTUAL);
+
+    /// What a command does with the stored table.
+    public enum Use {
+        /// Shows its policy or shards, or saves it. It may hold other SQL tables too.
+        INSPECT,
+        /// Changes its policy or shards, or prints its rows. It must hold no other table.
+        AS_A_WHOLE,
+        /// Writes rows or drops it, which its front end would not know of. That needs the stored
+        /// name.
+        OVERWRITE
+    }
+
+    private record Stored(String name, boolean holdsOthers) {}
+
+    /// Calls `lookup` with the typed name, and if that finds no table, with the stored one.
+    public <T> T open(String typed, Use use, Function<String, T> lookup) {
+        try {
+            return lookup.apply(typed);
+        } catch (CapstanException missing) {
+            if (!missing.is(ErrorCode.UNKNOWN_TABLE)) throw missing;
+            String stored = storedName(typed, use);
+            if (stored.equals(typed)) throw missing;
+            return lookup.apply(stored);
+        }
+    }
+
+    /// The typed name itself, unless it is another name of a table.
+    public String storedName(String typed, Use use) {
+        if (!typed.contains(".") && !typed.contains("/")) return typed;
+        List<String> all = storedNames();
+        if (all.contains(typed)) return typed;
+        return ofGateway(typed, all)
+                .or(() -> ofSql(typed, all))
+                .map(stored -> allowed(typed, stored, use))
+                .orElse(typed);
+    }
+
+    /// The path of the one SQL table that a stored table holds; any other name as it is.
+    public String sqlPath(String typed) {
+        List<String> held =
+                StoredTableNames.databaseOf(typed)
+                        .flatMap(database ->
+                                catalog(database).map(its -> NamedSqlTable.in(database, its)))
+                        .orElse(List.of())
+                        .stream()
+                        .filter(table -> table.keyspace().equals(typed))
+                        .map(NamedSqlTable::path)
+                        .toList();
+        return onlyOne(typed, held).orElse(typed);
+    }
+
+    /// Whether the stored table may have the rows of the table that grants name so.
+    public static boolean holds(String stored, String granted) {
+        if (stored.equals(granted)) return true;
+        if (granted.startsWith(TableDefinition.PREFIX))
+            return stored.equals(
+                    TableDefinition.storageName(
+                            granted.substring(TableDefinition.PREFIX.length())));
+        return granted.startsWith(Storage.PREFIX)
+                && stored.matches(Pattern.quote(Storage.shortened(granted)) + "\\.\\p{XDigit}{8}");
+    }
+
+    private List<String> storedNames() {
+        return client.catalog(NEWEST).tables().stream().map(TableEntry::name).toList();
+    }
+
+    private static Optional<Stored> ofGateway(String typed, List<String> all) {
+        // The beginning of a long name may be that of another table.
+        boolean isUncertain =
+                typed.startsWith(Storage.PREFIX) && !Storage.shortened(typed).equals(typed);
+        return onlyOne(typed, all.stream().filter(name -> holds(name, typed)).toList())
+                .map(name -> new Stored(name, isUncertain));
+    }
+
+    private Optional<Stored> ofSql(String typed, List<String> all) {
+        List<NamedSqlTable> tables = new ArrayList<>();
+        for (String database : databasesFor(typed, all)) {
+            SqlCatalog catalog = catalog(database).orElse(null);
+            if (catalog == null) continue;
+            // `status` names a stored table after all that it holds.
+            for (var listed : StoredTableNames.of(database, catalog).entrySet())
+                if (listed.getValue().equals(typed))
+                    return Optional.of(new Stored(listed.getKey(), false));
+            tables.addAll(NamedSqlTable.in(database, catalog));
+        }
+        return NamedSqlTable.find(tables, typed)
+                .map(NamedSqlTable::keyspace)
+                .map(keyspace ->
+                        new Stored(
+                                keyspace,
+                                KeyspaceNames.suffix(keyspace).isEmpty()
+                                        || tables.stream()
+                                                        .filter(each ->
+                                                                each.keyspace().equals(keyspace))
+                                                        .count()
+                                                > 1));
+    }
+
+    private static List<String> databasesFor(String typed, List<String> all) {
+        return all.stream()
+                .flatMap(name -> KeyspaceNames.databaseOf(name).stream())
+                .distinct()
+                .filter(database -> !typed.contains("/") || typed.startsWith(database + "/"))
+                .toList();
+    }
+
+    /// Empty if it is gone, or the user may not read it.
+    private Optional<SqlCatalog> catalog(String database) {
+        try {
+            return Optional.of(SqlTableNames.catalog(client, database, NEWEST));
+        } catch (CapstanException failure) {
+            if (failure.is(ErrorCode.PERMISSION_DENIED) || failure.is(ErrorCode.UNKNOWN_TABLE))
+                return Optional.empty();
+            throw failure;
+        }
+    }
+
+    private static Optional<String> onlyOne(String typed, List<String> found) {
+        if (found.size() <= 1) return found.stream().findFirst();
+        throw CapstanException.refused(
+                ErrorCode.MALFORMED,
+                "'"
+                        + typed
+                        + "' stands for several tables; choose from "
+                        + String.join(", ", found));
+    }
+
+    private static String allowed(String typed, Stored stored, Use use) {
+        if (use == Use.INSPECT || (use == Use.AS_A_WHOLE && !stored.holdsOthers))
+            return stored.name;
+        throw CapstanException.refused(
+                ErrorCode.MALFORMED,
+                typed
+                        + " is stored in "
+                        + stored.name
+                        + (use == Use.OVERWRITE
+                                ? ", and this command would bypass its schema; use SQL or the table's gateway"
+                                : ", which can hold other tables too; name "
+                                        + stored.name
+                                        + " to mean them all"));
+    }
+}
