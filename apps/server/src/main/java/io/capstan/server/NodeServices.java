@@ -1,9 +1,9 @@
 package io.capstan.server;
 
 import io.capstan.client.net.LocalNode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
-import io.capstan.core.request.StandingJobRequests;
+import io.capstan.core.request.ServiceCall;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.NodeStatus;
@@ -151,13 +151,14 @@ final class NodeServices {
     }
 
     private void answer(Request request) {
-        Consumer<Outcome> reply =
+        Consumer<NodeOutcome> reply =
                 outcome -> {
                     var _ = node.loop.run(node.host, host -> host.answer(request.id(), outcome));
                 };
-        StandingJobRequests.callOf(request.operation())
-                .ifPresentOrElse(
-                        call -> jobs.requested(request, call, reply),
-                        () -> sagas.requested(request, reply));
+        var call = (ServiceCall) request.operation();
+        switch (call.service()) {
+            case SAGAS -> sagas.requested(request, call.body(), reply);
+            case STANDING_JOBS -> jobs.requested(request, call.body(), reply);
+        }
     }
 }

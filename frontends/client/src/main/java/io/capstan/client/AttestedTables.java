@@ -12,9 +12,11 @@ import io.capstan.core.keys.PrivateKeys;
 import io.capstan.core.port.Entropy;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.scan.MultiShardScan;
@@ -112,7 +114,7 @@ final class AttestedTables {
         return rostersOf(pending).witnesses() == 1;
     }
 
-    boolean isConfirmed(PendingRequest pending, Outcome.Refused refusal) {
+    boolean isConfirmed(PendingRequest pending, Refusal refusal) {
         long alike =
                 pending.offers().values().stream()
                         .filter(its -> its.isRefusal(refusal.code()))
@@ -122,7 +124,7 @@ final class AttestedTables {
 
     /// The router cannot join the pages of several shards for this session, because each needs its
     /// own proof. Returns the whole outcome, or else turns the request to the next shard.
-    Optional<Outcome> complete(
+    Optional<NodeOutcome> complete(
             PendingRequest pending, OfferCheck.Proven proven, InFlightWindow window) {
         ShardDescriptor shard = proven.shard();
         if (pending.scan == null
@@ -136,12 +138,12 @@ final class AttestedTables {
                 rostersOf(pending).believed().shardAt(shard.range().until());
         if (next.isEmpty() && scan.reachesPast(shard))
             return Optional.of(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.SHARD_MOVED,
                             "the nodes do not know the shard after "
                                     + shard.shard()
                                     + "; try again"));
-        Optional<Outcome> whole =
+        Optional<NodeOutcome> whole =
                 scan.addPage(proven.done(), (Result.Rows) proven.done().result(), shard);
         if (whole.isPresent()) return whole;
         window.remove(pending);

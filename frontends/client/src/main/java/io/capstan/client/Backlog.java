@@ -3,7 +3,6 @@ package io.capstan.client;
 import io.capstan.core.overload.QueueDelay;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import java.util.Optional;
 
@@ -11,9 +10,9 @@ import java.util.Optional;
 /// queues. A program that submits more than the cluster serves fills this queue first. If all its
 /// requests waited, each would be sent just before its deadline, and none would succeed.
 final class Backlog {
-    static final Outcome.Refused REFUSAL =
+    static final Refusal REFUSAL =
             Refusal.withRetryAfter(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.OVERLOADED,
                             "this session gets more requests than the cluster answers; submit fewer"),
                     QueueDelay.RETRY_AFTER_NANOS / 1_000_000);
@@ -21,8 +20,7 @@ final class Backlog {
     private final QueueDelay delay = new QueueDelay();
 
     /// Why a new request is refused, if `waiting` others are ahead of it.
-    Optional<Outcome.Refused> refusal(
-            ClientRequest request, Requester requester, int waiting, long now) {
+    Optional<Refusal> refusal(ClientRequest request, Requester requester, int waiting, long now) {
         return mayShed(request.ask(), requester)
                         && delay.refuses(waiting, request.deadline().toNanos() / 2, now)
                 ? Optional.of(REFUSAL)

@@ -12,8 +12,8 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.port.Entropy;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
@@ -104,7 +104,7 @@ public final class ClientCore implements SessionCore {
     }
 
     @Override
-    public Optional<Outcome.Refused> importSession(SessionTokenText.ClusterToken carried) {
+    public Optional<Refusal> importSession(SessionTokenText.ClusterToken carried) {
         return open.session.merge(carried, frames.cluster(), clock.newest());
     }
 
@@ -134,7 +134,7 @@ public final class ClientCore implements SessionCore {
     }
 
     /// Sends a request to the shard that owns the first key. Returns the ticket of its
-    /// [result][RequestResult].
+    /// [result][FinishedRequest].
     public long submit(
             long monotonicNanos,
             long wallMillis,
@@ -200,8 +200,7 @@ public final class ClientCore implements SessionCore {
     }
 
     /// Like [#notConnected], for a known reason. If that `isFinal`, the requests end with it.
-    public void loginRefused(
-            NodeId contact, Outcome.Refused why, boolean isFinal, long monotonicNanos) {
+    public void loginRefused(NodeId contact, Refusal why, boolean isFinal, long monotonicNanos) {
         requests.connectionRefused(contact, why);
         if (isFinal) requests.refuseUnsent(contact, why, monotonicNanos);
         else requests.notConnected(contact, monotonicNanos);
@@ -245,7 +244,7 @@ public final class ClientCore implements SessionCore {
     }
 
     @Override
-    public List<RequestResult> drainResults() {
+    public List<FinishedRequest> drainResults() {
         return open.drainResults();
     }
 
@@ -260,7 +259,7 @@ public final class ClientCore implements SessionCore {
 
     /// @deprecated use [#importSession]
     @Deprecated
-    public Optional<Outcome.Refused> join(TokenText.Carried carried) {
+    public Optional<Refusal> join(TokenText.Carried carried) {
         return importSession(new SessionTokenText.ClusterToken(carried.cluster(), carried.token()));
     }
 
@@ -291,6 +290,6 @@ public final class ClientCore implements SessionCore {
     /// @deprecated use [#drainResults]
     @Deprecated
     public List<Finished> drainFinished() {
-        return List.copyOf(drainResults());
+        return drainResults().stream().<Finished>map(FinishedRequest::toPublic).toList();
     }
 }

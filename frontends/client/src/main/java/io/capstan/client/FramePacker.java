@@ -5,13 +5,18 @@ import io.capstan.core.attest.Attestation;
 import io.capstan.core.attest.AttestationCodec;
 import io.capstan.core.attest.Roster;
 import io.capstan.core.attest.RosterCodec;
+import io.capstan.core.compat.OutcomeSupplements;
+import io.capstan.core.compat.RefusalWords;
+import io.capstan.core.compat.ReleasedRequests;
+import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.Network;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Codec;
@@ -22,11 +27,9 @@ import io.capstan.core.wire.LeaderHint;
 import io.capstan.core.wire.LeaderHintCodec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.OutcomeCodec;
-import io.capstan.core.wire.ReadPositionCodec;
 import io.capstan.core.wire.RequestCodec;
 import io.capstan.core.wire.RequestIdCodec;
 import io.capstan.core.wire.RequestMarks;
-import io.capstan.core.wire.RowExpiries;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.util.ArrayList;
@@ -53,7 +56,7 @@ final class FramePacker {
     private static final long INCARNATION = 1;
 
     /// The answer to the request `id`.
-    record RequestOutcome(RequestId id, Outcome outcome) {}
+    record RequestOutcome(RequestId id, NodeOutcome outcome) {}
 
     /// The sender and time of a frame, the newest time the sender knew, and the answers and hints
     /// in it; or why the node refuses this session.
@@ -65,7 +68,7 @@ final class FramePacker {
             List<LeaderHint> hints,
             List<Attestation> attestations,
             List<Roster> rosters,
-            Optional<Outcome.Refused> refusal) {}
+            Optional<Refusal> refusal) {}
 
     private record Addressed(NodeId to, Envelope envelope) {}
 
@@ -77,13 +80,20 @@ final class FramePacker {
     private long lamport;
     private long dropped;
 
+    /// The highest that a node has stated.
+    private long clusterVersion = ClusterVersion.FIRST;
+
     FramePacker(NodeId endpoint) {
         this.endpoint = endpoint;
     }
 
     /// Adds an attempt of the request. All attempts under its number have the same bytes.
     void add(NodeId to, PendingRequest pending, RequestMarks marks, long remainingMillis) {
-        if (pending.encoded.isEmpty()) pending.encoded = encode(pending.numbered());
+        if (pending.encoded.isEmpty())
+            pending.encoded =
+                    encode(
+                            ReleasedRequests.toSend(pending.numbered(), clusterVersion),
+                            Requests.sizeBytes(pending.operation()));
         Envelope envelope =
                 new Envelope(
                         Envelope.REQUEST,
@@ -97,9 +107,8 @@ final class FramePacker {
         add(to, envelope);
     }
 
-    private static Bytes encode(Request request) {
-        WireWriter out =
-                new WireWriter(USUAL_HEADER_BYTES + (int) Requests.sizeBytes(request.operation()));
+    private static Bytes encode(Request request, long payloadBytes) {
+        WireWriter out = new WireWriter(USUAL_HEADER_BYTES + (int) payloadBytes);
         RequestCodec.INSTANCE.write(request, out);
         return out.take();
     }
@@ -200,7 +209,7 @@ final class FramePacker {
         return withoutSender(Optional.empty());
     }
 
-    private static ReceivedFrame withoutSender(Optional<Outcome.Refused> refusal) {
+    private static ReceivedFrame withoutSender(Optional<Refusal> refusal) {
         return new ReceivedFrame(
                 NodeId.NONE,
                 0,
@@ -213,12 +222,12 @@ final class FramePacker {
     }
 
     private static ReceivedFrame refusal(Frame frame) {
-        Optional<Outcome.Refused> why =
+        Optional<Refusal> why =
                 frame.envelopes().stream()
                         .filter(envelope -> envelope.kind() == Envelope.REFUSED)
                         .map(envelope -> OutcomeCodec.INSTANCE.decode(envelope.body()))
-                        .filter(Outcome.Refused.class::isInstance)
-                        .map(Outcome.Refused.class::cast)
+                        .filter(Refusal.class::isInstance)
+                        .map(Refusal.class::cast)
                         .findFirst();
         return withoutSender(why);
     }
@@ -243,39 +252,25 @@ final class FramePacker {
         return hints;
     }
 
-    private static List<RequestOutcome> answers(List<Envelope> envelopes) {
+    private List<RequestOutcome> answers(List<Envelope> envelopes) {
         List<RequestOutcome> answers = new ArrayList<>();
         for (Envelope envelope : envelopes)
-            if (envelope.kind() == Envelope.OUTCOME) answers.add(answer(envelope.body()));
-            else if (envelope.kind() == Envelope.ROW_EXPIRIES && !answers.isEmpty())
-                answers.add(withExpiries(answers.removeLast(), envelope.body()));
-            else if (envelope.kind() == Envelope.CAUSAL_PAST && !answers.isEmpty())
-                answers.add(withPosition(answers.removeLast(), envelope.body()));
+            if (envelope.kind() == Envelope.OUTCOME) answers.add(answer(envelope));
+            else if (envelope.completesOutcome() && !answers.isEmpty()) {
+                RequestOutcome last = answers.removeLast();
+                answers.add(
+                        new RequestOutcome(
+                                last.id, OutcomeSupplements.join(last.outcome, envelope)));
+            }
         return answers;
     }
 
-    private static RequestOutcome answer(Bytes body) {
-        WireReader in = new WireReader(body);
-        RequestOutcome answer =
-                new RequestOutcome(
-                        RequestIdCodec.INSTANCE.read(in), OutcomeCodec.INSTANCE.read(in));
+    private RequestOutcome answer(Envelope envelope) {
+        WireReader in = new WireReader(envelope.body());
+        RequestId id = RequestIdCodec.INSTANCE.read(in);
+        NodeOutcome outcome = OutcomeCodec.INSTANCE.read(in);
         in.requireEnd();
-        return answer;
-    }
-
-    private static RequestOutcome withPosition(RequestOutcome answer, Bytes body) {
-        if (!(answer.outcome() instanceof Outcome.Done done))
-            throw new MalformedDataException("a position follows an outcome without one");
-        return new RequestOutcome(
-                answer.id(), done.withPosition(ReadPositionCodec.INSTANCE.decode(body)));
-    }
-
-    private static RequestOutcome withExpiries(RequestOutcome answer, Bytes body) {
-        if (!(answer.outcome() instanceof Outcome.Done done))
-            throw new MalformedDataException("expiry times follow an outcome without rows");
-        WireReader in = new WireReader(body);
-        Outcome complete = done.withResult(RowExpiries.read(done.result(), in));
-        in.requireEnd();
-        return new RequestOutcome(answer.id(), complete);
+        clusterVersion = Math.max(clusterVersion, envelope.epoch());
+        return new RequestOutcome(id, RefusalWords.received(outcome, envelope.epoch()));
     }
 }

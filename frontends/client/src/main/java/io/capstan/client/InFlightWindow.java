@@ -1,6 +1,7 @@
 package io.capstan.client;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.compat.ReleasedServiceCalls;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.crdt.UpdateRetries;
@@ -10,8 +11,10 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
@@ -61,12 +64,12 @@ final class InFlightWindow {
 
     /// Why no further request can wait; empty if one can. `blocked`: how many wait for an earlier
     /// command on their row, and not here.
-    Optional<Outcome.Refused> overload(int blocked) {
+    Optional<Refusal> overload(int blocked) {
         int queued = waiting.size() + blocked + inFlightOutside.size();
         boolean room = hasRoom() && blocked + inFlightOutside.size() < ClientOptions.WINDOW;
         if (queued < options.maxQueued() || room) return Optional.empty();
         String message = queued + " requests wait in this session already; submit fewer at once";
-        return Optional.of(new Outcome.Refused(ErrorCode.OVERLOADED, message));
+        return Optional.of(new Refusal(ErrorCode.OVERLOADED, message));
     }
 
     /// How many wait for room in the window.
@@ -91,11 +94,11 @@ final class InFlightWindow {
     }
 
     /// The request is over. Returns the outcome that its program gets.
-    Outcome ended(PendingRequest pending, Outcome outcome) {
+    NodeOutcome ended(PendingRequest pending, NodeOutcome outcome) {
         if (!UpdateRetries.hasUpdate(pending.operation())) return outcome;
         boolean wasSentOnce =
                 !pending.hasUncertainAttempt()
-                        && (outcome instanceof Outcome.Refused
+                        && (outcome instanceof Refusal
                                 || (outcome instanceof Outcome.Done done
                                         && done.result() instanceof Result.Written));
         if (!wasSentOnce) lastRetriedUpdate = Math.max(lastRetriedUpdate, pending.number);
@@ -174,19 +177,19 @@ final class InFlightWindow {
                         startTime,
                         pending.isStartTimeConfirmed(),
                         pending.expiry());
-        return new Request(
-                tag,
-                endpoint,
-                pending.request.table(),
-                pending.request.shard(),
-                0,
-                pending.level(),
-                pending.request.replicaCount(),
-                seen,
-                pending.request.trace(),
-                Requests.withTag(
-                        UpdateRetries.withLastRetried(pending.operation(), lastRetriedUpdate),
-                        tag));
+        Request request =
+                new Request(
+                        tag,
+                        endpoint,
+                        pending.request.table(),
+                        pending.request.shard(),
+                        0,
+                        pending.level(),
+                        pending.request.replicaCount(),
+                        seen,
+                        pending.request.trace(),
+                        ReleasedServiceCalls.toOwn(Requests.withTag(pending.operation(), tag)));
+        return UpdateRetries.withLastRetried(request, lastRetriedUpdate);
     }
 
     /// The request in flight under this id; empty if it is another session's, or finished.

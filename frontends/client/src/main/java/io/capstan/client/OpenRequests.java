@@ -7,6 +7,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.overload.RetryBudget;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
@@ -55,7 +56,7 @@ final class OpenRequests {
     private final Backlog backlog = new Backlog();
     private final WriteOrder order = new WriteOrder();
     private final Map<Long, PendingRequest> unfinished = new LinkedHashMap<>();
-    private final List<RequestResult> results = new ArrayList<>();
+    private final List<FinishedRequest> results = new ArrayList<>();
     private long lastTicket;
 
     /// See [PortSession#share].
@@ -74,14 +75,14 @@ final class OpenRequests {
             boolean asksTime,
             long now) {
         long ticket = ++lastTicket;
-        Optional<Outcome.Refused> objection =
+        Optional<Refusal> objection =
                 SessionRequestCheck.validate(request)
                         .or(() -> window.overload(order.blocked()))
                         .or(() -> backlog.refusal(request, requester, window.waiting(), now));
         if (objection.isPresent()) {
             Consistency level =
                     request.levels().isEmpty() ? Consistency.EVENTUAL : request.levels().getFirst();
-            results.add(new RequestResult(ticket, objection.get(), 0, level, NodeId.NONE, 0));
+            results.add(new FinishedRequest(ticket, objection.get(), 0, level, NodeId.NONE, 0));
             return ticket;
         }
         long deadline = now + request.deadline().toNanos();
@@ -169,13 +170,8 @@ final class OpenRequests {
     /// Deals with a refusal that leads to a weaker level or ends the request. Returns false if the
     /// same request may be sent again. `current`: whether it answers the open attempt.
     boolean settles(
-            PendingRequest pending,
-            NodeId from,
-            boolean current,
-            Outcome.Refused refused,
-            long now) {
-        if (Refusal.of(refused).reason() == Refusal.Reason.TABLE_REPLACED
-                && replaced.add(pending, refused)) {
+            PendingRequest pending, NodeId from, boolean current, Refusal refused, long now) {
+        if (refused.reason() == Refusal.Reason.TABLE_REPLACED && replaced.add(pending, refused)) {
             pending.lastRefusal = Optional.of(refused);
             window.remove(pending);
             pending.moveTo(pending.request.table());
@@ -207,8 +203,7 @@ final class OpenRequests {
     /// The open attempt was refused for overload. The request is sent again after `wait`, or its
     /// program gets the refusal at once. A command that may have taken effect always goes on,
     /// because only the same id can find that out.
-    void shed(
-            PendingRequest pending, NodeId from, Outcome.Refused refused, Duration wait, long now) {
+    void shed(PendingRequest pending, NodeId from, Refusal refused, Duration wait, long now) {
         pending.lastRefusal = Optional.of(refused);
         boolean isUncertain =
                 !(pending.operation() instanceof Query) && pending.mayHaveTakenEffect();
@@ -257,7 +252,7 @@ final class OpenRequests {
     }
 
     /// `contact`: the node that sent the answer.
-    void finish(PendingRequest pending, Outcome outcome, NodeId contact, long now) {
+    void finish(PendingRequest pending, NodeOutcome outcome, NodeId contact, long now) {
         if (outcome instanceof Outcome.Done) budget.succeeded();
         if (pending.number == 0) backlog.expired(now);
         schedule.cancel(pending);
@@ -270,7 +265,7 @@ final class OpenRequests {
             return;
         }
         results.add(
-                new RequestResult(
+                new FinishedRequest(
                         pending.ticket,
                         window.ended(pending, outcome),
                         pending.attempts,
@@ -280,8 +275,8 @@ final class OpenRequests {
     }
 
     /// The requests finished since the last call, in that order.
-    List<RequestResult> drainResults() {
-        List<RequestResult> taken = List.copyOf(results);
+    List<FinishedRequest> drainResults() {
+        List<FinishedRequest> taken = List.copyOf(results);
         results.clear();
         return taken;
     }

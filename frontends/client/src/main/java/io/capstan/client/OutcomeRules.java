@@ -1,8 +1,10 @@
 package io.capstan.client;
 
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RefusalCertainty;
 
 /// Decides what a client can truthfully report about a request that did not succeed.
@@ -14,45 +16,44 @@ final class OutcomeRules {
     private OutcomeRules() {}
 
     /// The request was refused, and a retry would not change that.
-    static Outcome afterRefusal(PendingRequest pending, Outcome.Refused refusal) {
+    static NodeOutcome afterRefusal(PendingRequest pending, Refusal refusal) {
         if (pending.operation() instanceof Query)
-            return new Outcome.Refused(refusal.code(), refusal.message() + fallbackReason(pending));
+            return refusal.withMessage(refusal.message() + fallbackReason(pending));
         boolean uncertain = pending.levelAttempts != 1 && pending.mayHaveTakenEffect();
         return RefusalCertainty.outcome(refusal, uncertain || isResultForgotten(refusal.code()));
     }
 
     /// The deadline passed, and no answer says that the request was carried out.
-    static Outcome atDeadline(PendingRequest pending) {
+    static NodeOutcome atDeadline(PendingRequest pending) {
         if (!pending.wasSent())
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.EXPIRED,
                     "the request was queued until its deadline and never sent; retry"
                             + " with a longer deadline or fewer requests in flight");
         if (pending.operation() instanceof Query)
-            return new Outcome.Refused(deadlineCode(pending), noAnswerMessage(pending));
+            return lastRefusal(pending).withMessage(noAnswerMessage(pending));
         return pending.mayHaveTakenEffect()
                 ? new Outcome.Unknown(noAnswerMessage(pending))
-                : new Outcome.Refused(deadlineCode(pending), notWrittenMessage(pending));
+                : lastRefusal(pending).withMessage(notWrittenMessage(pending));
     }
 
     /// The client is closed before the request has its answer.
-    static Outcome atClose(PendingRequest pending) {
+    static NodeOutcome atClose(PendingRequest pending) {
         boolean isUnsent = !(pending.operation() instanceof Query) && !pending.mayHaveTakenEffect();
         return isUnsent
-                ? new Outcome.Refused(
+                ? new Refusal(
                         ErrorCode.OVERLOADED,
                         "the client was closed before the request was sent; nothing was changed")
                 : new Outcome.Unknown("the client was closed");
     }
 
-    private static ErrorCode deadlineCode(PendingRequest pending) {
+    private static Refusal lastRefusal(PendingRequest pending) {
         // Under its last number it may have been queued until the end.
         ErrorCode silence = pending.levelAttempts == 0 ? ErrorCode.EXPIRED : ErrorCode.NO_ANSWER;
         // A level that it has given up for a fallback is not why it has no answer.
         return pending.lastRefusal
-                .map(Outcome.Refused::code)
-                .filter(code -> code != ErrorCode.LEVEL_UNAVAILABLE)
-                .orElse(silence);
+                .filter(refusal -> refusal.code() != ErrorCode.LEVEL_UNAVAILABLE)
+                .orElse(new Refusal(silence, ""));
     }
 
     private static String noAnswerMessage(PendingRequest pending) {

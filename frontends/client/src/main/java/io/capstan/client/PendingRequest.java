@@ -12,6 +12,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.scan.MultiShardScan;
 import io.capstan.core.time.HybridTime;
@@ -118,7 +119,7 @@ final class PendingRequest {
     boolean isRefusalInDoubt;
 
     long nextTimerNanos;
-    Optional<Outcome.Refused> lastRefusal = Optional.empty();
+    Optional<Refusal> lastRefusal = Optional.empty();
     Optional<Outcome.Unknown> lastUnknown = Optional.empty();
 
     PendingRequest(

@@ -5,6 +5,7 @@ import io.capstan.core.attest.Attestation;
 import io.capstan.core.attest.Roster;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
@@ -88,12 +89,12 @@ final class PendingRequests {
 
     /// An answer about an attested table, which the contact may have made up.
     private void offered(
-            PendingRequest pending, NodeId from, boolean current, Outcome outcome, long now) {
+            PendingRequest pending, NodeId from, boolean current, NodeOutcome outcome, long now) {
         if (!attested.hears(from)) return;
         pending.offerOf(from).claim(outcome);
         if (outcome instanceof Outcome.Done) {
             finishIfProven(pending, from, now);
-        } else if (outcome instanceof Outcome.Refused refused) {
+        } else if (outcome instanceof Refusal refused) {
             refusalOffered(pending, from, current, refused, now);
         } else if (current) {
             if (outcome instanceof Outcome.Unknown unknown)
@@ -106,11 +107,7 @@ final class PendingRequests {
 
     /// What is refused only for the moment may be carried out later, however many contacts refuse.
     private void refusalOffered(
-            PendingRequest pending,
-            NodeId from,
-            boolean current,
-            Outcome.Refused refused,
-            long now) {
+            PendingRequest pending, NodeId from, boolean current, Refusal refused, long now) {
         boolean isMomentary = refused.code().retry() == ErrorCode.Retry.SAFE;
         if (isMomentary && current && !attested.trustsEachContact(pending))
             pending.outcomeUnknown();
@@ -129,7 +126,7 @@ final class PendingRequests {
     private boolean finishIfProven(PendingRequest pending, NodeId contact, long now) {
         OfferCheck.Proven proven = attested.proven(pending, contact, now).orElse(null);
         if (proven == null) return false;
-        Optional<Outcome> whole = attested.complete(pending, proven, window);
+        Optional<NodeOutcome> whole = attested.complete(pending, proven, window);
         if (whole.isPresent()) answered(pending, contact, true, whole.get(), now);
         else open.schedule.scheduleDeadline(pending);
         return true;
@@ -137,7 +134,7 @@ final class PendingRequests {
 
     /// A node refuses the connection without naming a request. The requests that wait for it
     /// remember the reason, and are sent elsewhere once the connection ends.
-    void connectionRefused(NodeId contact, Outcome.Refused why) {
+    void connectionRefused(NodeId contact, Refusal why) {
         for (PendingRequest pending : window.awaiting(contact))
             pending.lastRefusal = Optional.of(why);
     }
@@ -164,7 +161,7 @@ final class PendingRequests {
 
     /// `current`: whether the answer belongs to the open attempt.
     private void answered(
-            PendingRequest pending, NodeId from, boolean current, Outcome outcome, long now) {
+            PendingRequest pending, NodeId from, boolean current, NodeOutcome outcome, long now) {
         if (pending.asksTime()) {
             correctStartTime(pending);
             return;
@@ -176,7 +173,7 @@ final class PendingRequests {
                 if (!Session.ignores(pending.request)) session.observe(done, clock.newest());
                 open.finish(pending, done, from, now);
             }
-            case Outcome.Refused refused -> refused(pending, from, current, refused, now);
+            case Refusal refused -> refused(pending, from, current, refused, now);
             case Outcome.Redirected redirected -> {
                 if (current) redirected(pending, from, redirected, now);
             }
@@ -191,11 +188,7 @@ final class PendingRequests {
     }
 
     private void refused(
-            PendingRequest pending,
-            NodeId from,
-            boolean current,
-            Outcome.Refused refused,
-            long now) {
+            PendingRequest pending, NodeId from, boolean current, Refusal refused, long now) {
         if (current) pending.failedCleanly();
         if (hadWrongTime(pending, refused.code())) {
             correctStartTime(pending);
@@ -219,10 +212,8 @@ final class PendingRequests {
     }
 
     /// A contact that may lie must not keep a request from the others in this way.
-    private Optional<Duration> retryAfter(PendingRequest pending, Outcome.Refused refused) {
-        return isUnlimited || attested.covers(pending)
-                ? Optional.empty()
-                : Refusal.of(refused).retryAfter();
+    private Optional<Duration> retryAfter(PendingRequest pending, Refusal refused) {
+        return isUnlimited || attested.covers(pending) ? Optional.empty() : refused.retryAfter();
     }
 
     /// Whether the refusal is that of a direct attempt, and so not the last word: its node may be
@@ -310,7 +301,7 @@ final class PendingRequests {
     }
 
     /// Ends the requests that wait for a contact which none of them has reached.
-    void refuseUnsent(NodeId contact, Outcome.Refused why, long now) {
+    void refuseUnsent(NodeId contact, Refusal why, long now) {
         contacts.failed(contact);
         routes.failed(contact, now);
         for (PendingRequest pending : window.awaiting(contact)) {

@@ -7,6 +7,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestPort;
@@ -91,19 +92,19 @@ public final class PortSession implements SessionCore {
         else
             refused(
                     pending,
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.OVERLOADED,
                             "too many requests wait for the node; retry later"),
                     now);
     }
 
     /// The node has answered an attempt.
-    public void answered(RequestId id, Outcome outcome, long now) {
+    public void answered(RequestId id, NodeOutcome outcome, long now) {
         PendingRequest pending = open.window.of(id).orElse(null);
         if (pending == null || !pending.awaiting) return;
         switch (outcome) {
             case Outcome.Done done -> done(pending, done, now);
-            case Outcome.Refused refused -> refused(pending, refused, now);
+            case Refusal refused -> refused(pending, refused, now);
             case Outcome.Redirected unused -> {
                 pending.failedCleanly();
                 open.pause(pending, now);
@@ -127,9 +128,9 @@ public final class PortSession implements SessionCore {
         open.finish(pending, done, contact, now);
     }
 
-    private void refused(PendingRequest pending, Outcome.Refused refused, long now) {
+    private void refused(PendingRequest pending, Refusal refused, long now) {
         pending.failedCleanly();
-        Optional<Duration> wait = Refusal.of(refused).retryAfter();
+        Optional<Duration> wait = refused.retryAfter();
         if (wait.isPresent()) open.shed(pending, contact, refused, wait.get(), now);
         else if (!open.settles(pending, contact, true, refused, now)) open.pause(pending, now);
     }
@@ -151,7 +152,7 @@ public final class PortSession implements SessionCore {
     }
 
     @Override
-    public List<RequestResult> drainResults() {
+    public List<FinishedRequest> drainResults() {
         return open.drainResults();
     }
 
@@ -179,7 +180,7 @@ public final class PortSession implements SessionCore {
     }
 
     @Override
-    public Optional<Outcome.Refused> importSession(SessionTokenText.ClusterToken carried) {
+    public Optional<Refusal> importSession(SessionTokenText.ClusterToken carried) {
         return open.session.merge(carried, port.cluster(), port.time());
     }
 

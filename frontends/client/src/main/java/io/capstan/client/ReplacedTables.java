@@ -8,9 +8,11 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.trace.TraceContext;
@@ -39,11 +41,11 @@ final class ReplacedTables {
     private static final Duration LOOKUP_DEADLINE = Duration.ofSeconds(2);
 
     /// What becomes of a request that has waited: it goes to `successor`, or ends with `outcome`.
-    record Released(PendingRequest request, Optional<TableId> successor, Outcome outcome) {}
+    record Released(PendingRequest request, Optional<TableId> successor, NodeOutcome outcome) {}
 
     private final Map<TableId, TableCopy> copies = new TreeMap<>();
     private final Map<TableId, TableId> predecessors = new TreeMap<>();
-    private final Map<PendingRequest, Outcome.Refused> waiting = new LinkedHashMap<>();
+    private final Map<PendingRequest, Refusal> waiting = new LinkedHashMap<>();
     private final Set<TableId> wanted = new TreeSet<>();
     private final Set<TableId> asked = new TreeSet<>();
 
@@ -66,13 +68,13 @@ final class ReplacedTables {
 
     /// The request was refused because one of its tables was replaced. Returns whether it waits
     /// here.
-    boolean add(PendingRequest pending, Outcome.Refused refusal) {
+    boolean add(PendingRequest pending, Refusal refusal) {
         latest = pending;
         if (!hasSuccessor(pending)) wanted.addAll(tablesOf(pending));
         // A table may have been opened from an old catalog after the session had learned its copy.
         for (TableId table : tablesOf(pending))
             Optional.ofNullable(copies.get(table)).ifPresent(listener);
-        boolean isCertain = OutcomeRules.afterRefusal(pending, refusal) instanceof Outcome.Refused;
+        boolean isCertain = OutcomeRules.afterRefusal(pending, refusal) instanceof Refusal;
         if (isCertain) waiting.put(pending, refusal);
         return isCertain;
     }
@@ -105,10 +107,10 @@ final class ReplacedTables {
     }
 
     /// A lookup without an answer is repeated for the requests that still wait.
-    void lookedUp(Outcome outcome) {
+    void lookedUp(NodeOutcome outcome) {
         if (outcome instanceof Outcome.Done done && done.result() instanceof Result.Rows found)
             for (Row row : found.rows()) learn(TableCopy.decode(row.value()));
-        else if (!(outcome instanceof Outcome.Refused refused)
+        else if (!(outcome instanceof Refusal refused)
                 || refused.code().retry() == ErrorCode.Retry.SAFE)
             waiting.keySet().forEach(pending -> wanted.addAll(tablesOf(pending)));
         asked.clear();
@@ -138,13 +140,13 @@ final class ReplacedTables {
     }
 
     /// A transaction runs again, and then finds the successor in its tables' objects.
-    private Released released(PendingRequest pending, Outcome.Refused refusal) {
+    private Released released(PendingRequest pending, Refusal refusal) {
         Operation operation = pending.operation();
         if (operation.isTransactional() && hasSuccessor(pending))
             return new Released(
                     pending,
                     Optional.empty(),
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.TRANSACTION_CONFLICT,
                             "a table of the transaction was replaced by a copy with another policy; run the transaction again"));
         boolean follows =

@@ -1,17 +1,19 @@
 package io.capstan.client;
 
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 
 /// Fails the [Promise] of a request that was refused, or whose outcome is unknown.
 public class RequestFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final transient Outcome outcome;
+    private final transient NodeOutcome outcome;
 
-    public RequestFailure(Outcome outcome) {
+    public RequestFailure(NodeOutcome outcome) {
         super(
-                outcome instanceof Outcome.Refused refused ? refused.message() : outcome.toString(),
+                outcome instanceof Refusal refused ? refused.message() : outcome.toString(),
                 null,
                 false,
                 false);
@@ -19,16 +21,16 @@ public class RequestFailure extends RuntimeException {
     }
 
     /// The request's outcome as a value, however it ends.
-    public static Promise<Outcome> outcomeOf(Promise<Outcome.Done> request) {
-        return request.<Outcome>map(done -> done)
+    public static Promise<NodeOutcome> outcomeOf(Promise<Outcome.Done> request) {
+        return request.<NodeOutcome>map(done -> done)
                 .recover(RequestFailure.class, failure -> Promise.of(failure.outcome));
     }
 
-    public Outcome outcome() {
+    public NodeOutcome outcome() {
         return outcome;
     }
 
     public boolean is(ErrorCode code) {
-        return outcome instanceof Outcome.Refused refused && refused.code() == code;
+        return outcome instanceof Refusal refused && refused.code() == code;
     }
 }

@@ -10,6 +10,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.Position;
@@ -87,8 +88,7 @@ public final class Session {
     /// `ours`, `now`: this session's cluster, and the newest time that its nodes have reported. A
     /// token that is further ahead than they can be is forged: if the session sent that time on,
     /// the nodes would refuse all its requests.
-    Optional<Outcome.Refused> merge(
-            SessionTokenText.ClusterToken token, ClusterId ours, HybridTime now) {
+    Optional<Refusal> merge(SessionTokenText.ClusterToken token, ClusterId ours, HybridTime now) {
         SessionToken theirs = token.token();
         if (theirs.isNone()) return Optional.empty();
         if (!token.cluster().equals(ours))
@@ -108,8 +108,8 @@ public final class Session {
         return Optional.empty();
     }
 
-    private static Optional<Outcome.Refused> refusal(String message) {
-        return Optional.of(new Outcome.Refused(ErrorCode.MALFORMED, message));
+    private static Optional<Refusal> refusal(String message) {
+        return Optional.of(new Refusal(ErrorCode.MALFORMED, message));
     }
 
     /// The client reads policy changes by itself. The program has not seen them, and its causal

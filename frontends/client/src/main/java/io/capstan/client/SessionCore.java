@@ -2,7 +2,7 @@ package io.capstan.client;
 
 import io.capstan.core.Internal;
 import io.capstan.core.catalog.TableCopy;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /// Invariant: every submitted request is finished exactly once, at its deadline at the latest.
 public interface SessionCore {
 
-    /// Returns the ticket of the request's [result][RequestResult].
+    /// Returns the ticket of the request's [result][FinishedRequest].
     long submit(long monotonicNanos, long wallMillis, ClientRequest request, Requester requester);
 
     /// Time has passed: repeats requests that are due and ends those past their deadline.
@@ -24,7 +24,7 @@ public interface SessionCore {
     long nextTimerNanos();
 
     /// The requests finished since the last call, in that order.
-    List<RequestResult> drainResults();
+    List<FinishedRequest> drainResults();
 
     /// Ends every request that is not finished: one that may have taken effect as unknown, any
     /// other as refused.
@@ -42,7 +42,7 @@ public interface SessionCore {
 
     /// Takes in what another session has seen. Why that cannot be, where it cannot; then nothing
     /// has changed. Ask a node something first: what a token may claim is judged by what nodes say.
-    Optional<Outcome.Refused> importSession(SessionTokenText.ClusterToken carried);
+    Optional<Refusal> importSession(SessionTokenText.ClusterToken carried);
 
     /// The cluster's time, as its nodes report it; before their first answer, the wall clock's.
     HybridTime clusterTime(long monotonicNanos, long wallMillis);

@@ -4,7 +4,6 @@ import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestLimits;
@@ -18,8 +17,8 @@ final class SessionRequestCheck {
     private SessionRequestCheck() {}
 
     /// Why the request is invalid; empty if it is valid.
-    static Optional<Outcome.Refused> validate(ClientRequest request) {
-        Optional<Outcome.Refused> late = validateDeadline(request.deadline());
+    static Optional<Refusal> validate(ClientRequest request) {
+        Optional<Refusal> late = validateDeadline(request.deadline());
         if (late.isPresent()) return late;
         long bytes = Requests.sizeBytes(request.ask());
         if (bytes > ClientCore.MAX_REQUEST_BYTES)
@@ -33,7 +32,7 @@ final class SessionRequestCheck {
         return validateLevels(request);
     }
 
-    private static Optional<Outcome.Refused> validateDeadline(Duration deadline) {
+    private static Optional<Refusal> validateDeadline(Duration deadline) {
         if (deadline.compareTo(MIN_DEADLINE) >= 0
                 && deadline.compareTo(RequestLimits.MAX_LIFE) <= 0) return Optional.empty();
         return Refusal.refused(
@@ -46,7 +45,7 @@ final class SessionRequestCheck {
                         + Durations.format(RequestLimits.MAX_LIFE));
     }
 
-    private static Optional<Outcome.Refused> validateLevels(ClientRequest request) {
+    private static Optional<Refusal> validateLevels(ClientRequest request) {
         if (request.levels().size() > 1 && !(request.ask() instanceof Query))
             return Refusal.refused(
                     ErrorCode.MALFORMED,

@@ -9,7 +9,9 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
@@ -19,7 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ClientCoreTest {
-    private static final Outcome NO_LEADER = FakeNode.refused(ErrorCode.NO_LEADER);
+    private static final NodeOutcome NO_LEADER = FakeNode.refused(ErrorCode.NO_LEADER);
 
     @Test
     void aRequestIsSentOnceAndFinishedByItsAnswer() {
@@ -29,7 +31,7 @@ class ClientCoreTest {
         node.answer(sent, FakeNode.DONE);
         assertThat(node.session.drainResults())
                 .containsExactly(
-                        new RequestResult(
+                        new FinishedRequest(
                                 ticket, FakeNode.DONE, 1, Consistency.LINEARIZABLE, sent.to(), 0));
         assertThat(node.session.nextTimerNanos()).isEqualTo(Long.MAX_VALUE);
     }
@@ -144,11 +146,10 @@ class ClientCoreTest {
         node.submit(Requests.get(FakeNode.KEY));
         node.answer(node.onlySent(), NO_LEADER);
         node.advance(Duration.ofSeconds(10));
-        Outcome outcome = node.onlyOutcome();
+        NodeOutcome outcome = node.onlyOutcome();
         assertThat(outcome)
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
-                        r -> assertThat(r.code()).isEqualTo(ErrorCode.NO_LEADER));
+                        Refusal.class, r -> assertThat(r.code()).isEqualTo(ErrorCode.NO_LEADER));
     }
 
     @Test
@@ -157,14 +158,14 @@ class ClientCoreTest {
         node.submit(Requests.get(FakeNode.KEY));
         NodeId asked = node.onlySent().to();
         node.refuseConnection(
-                asked, new Outcome.Refused(ErrorCode.OVERLOADED, "2000 clients are connected"));
+                asked, new Refusal(ErrorCode.OVERLOADED, "2000 clients are connected"));
         node.session.connectionLost(asked, node.now);
         node.toNextTimer();
         assertThat(node.onlySent().to()).isNotEqualTo(asked);
         node.advance(Duration.ofSeconds(10));
         assertThat(node.onlyOutcome())
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         r -> assertThat(r.message()).contains("2000 clients are connected"));
     }
 
@@ -270,7 +271,7 @@ class ClientCoreTest {
         assertThat(node.session.drainResults())
                 .singleElement()
                 .satisfies(f -> assertThat(f.attempts()).isZero())
-                .extracting(f -> ((Outcome.Refused) f.outcome()).code())
+                .extracting(f -> ((Refusal) f.outcome()).code())
                 .isEqualTo(ErrorCode.OVERLOADED);
     }
 
@@ -282,8 +283,7 @@ class ClientCoreTest {
         node.advance(Duration.ofSeconds(10));
         assertThat(node.onlyOutcome())
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
-                        r -> assertThat(r.code()).isEqualTo(ErrorCode.EXPIRED));
+                        Refusal.class, r -> assertThat(r.code()).isEqualTo(ErrorCode.EXPIRED));
         assertThat(node.session.unfinished()).isEqualTo(1);
     }
 
@@ -293,7 +293,7 @@ class ClientCoreTest {
         Bytes large = Bytes.wrap(new byte[ClientCore.MAX_REQUEST_BYTES]);
         node.submit(Requests.put(FakeNode.KEY, large));
         assertThat(node.sent()).isEmpty();
-        assertThat(node.onlyOutcome()).isInstanceOf(Outcome.Refused.class);
+        assertThat(node.onlyOutcome()).isInstanceOf(Refusal.class);
     }
 
     @Test

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.client.FakeNode.SentRequest;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// Whatever the client's wall clock says, its requests have the cluster's time.
 class ClusterClockTest {
-    private static final Outcome TOO_LATE = FakeNode.refused(ErrorCode.EXPIRED);
+    private static final NodeOutcome TOO_LATE = FakeNode.refused(ErrorCode.EXPIRED);
     private static final List<Long> ERRORS =
             List.of(-5_000L, 5_000L, Duration.ofDays(-3650).toMillis(), 315_360_000_000L);
 
@@ -62,7 +63,7 @@ class ClusterClockTest {
         SentRequest again = node.onlySent();
         hasTheClustersTime(node, again);
         node.answer(again, TOO_LATE);
-        assertThat(node.onlyOutcome()).isInstanceOf(Outcome.Refused.class);
+        assertThat(node.onlyOutcome()).isInstanceOf(Refusal.class);
     }
 
     @Test
@@ -97,7 +98,7 @@ class ClusterClockTest {
         node.advance(Duration.ofSeconds(10));
         assertThat(node.onlyOutcome())
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NO_ANSWER));
     }
 }

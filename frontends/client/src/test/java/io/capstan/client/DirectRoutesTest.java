@@ -15,6 +15,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.TransactionQuery;
@@ -159,7 +160,7 @@ class DirectRoutesTest {
     @Test
     void aWriteThatBothRefuseIsRefused() {
         reachLeader();
-        Outcome denied = refused(ErrorCode.PERMISSION_DENIED);
+        NodeOutcome denied = refused(ErrorCode.PERMISSION_DENIED);
         node.answer(put(), denied);
         node.answer(node.onlySent(), denied);
 

@@ -13,8 +13,10 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.port.Network;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.KeyRange;
@@ -45,7 +47,7 @@ final class FakeNode {
     static final TableId TABLE = new TableId(7);
     static final ClusterId CLUSTER = new ClusterId(99);
     static final Bytes KEY = Bytes.utf8("k");
-    static final Outcome DONE =
+    static final NodeOutcome DONE =
             new Outcome.Done(
                     Result.WRITTEN,
                     new ShardId(4),
@@ -169,16 +171,16 @@ final class FakeNode {
         return sent.getFirst();
     }
 
-    void answer(SentRequest to, Outcome outcome) {
+    void answer(SentRequest to, NodeOutcome outcome) {
         answer(to.to(), to.to(), to.request().id(), outcome, CLUSTER);
     }
 
-    void answer(NodeId contact, NodeId node, RequestId id, Outcome outcome, ClusterId cluster) {
+    void answer(NodeId contact, NodeId node, RequestId id, NodeOutcome outcome, ClusterId cluster) {
         session.received(contact, answer(node, id, outcome, cluster), now);
     }
 
     /// A frame with this answer.
-    Bytes answer(NodeId node, RequestId id, Outcome outcome, ClusterId cluster) {
+    Bytes answer(NodeId node, RequestId id, NodeOutcome outcome, ClusterId cluster) {
         WireWriter body = new WireWriter();
         RequestIdCodec.INSTANCE.write(id, body);
         OutcomeCodec.INSTANCE.write(outcome, body);
@@ -208,7 +210,7 @@ final class FakeNode {
     }
 
     /// A node refuses the connection and gives the reason.
-    void refuseConnection(NodeId contact, Outcome.Refused why) {
+    void refuseConnection(NodeId contact, Refusal why) {
         Envelope envelope =
                 new Envelope(
                         Envelope.REFUSED,
@@ -230,8 +232,8 @@ final class FakeNode {
         session.received(contact, FrameCodec.encode(new Frame(nobody, List.of(envelope))), now);
     }
 
-    static Outcome refused(ErrorCode code) {
-        return new Outcome.Refused(code, "refused with " + code);
+    static NodeOutcome refused(ErrorCode code) {
+        return new Refusal(code, "refused with " + code);
     }
 
     /// Advances the time to the session's next timer.
@@ -245,12 +247,12 @@ final class FakeNode {
         session.elapsed(now);
     }
 
-    Outcome onlyOutcome() {
+    NodeOutcome onlyOutcome() {
         return onlyResult().outcome();
     }
 
-    RequestResult onlyResult() {
-        List<RequestResult> finished = session.drainResults();
+    FinishedRequest onlyResult() {
+        List<FinishedRequest> finished = session.drainResults();
         if (finished.size() != 1) throw new AssertionError("finished " + finished);
         return finished.getFirst();
     }

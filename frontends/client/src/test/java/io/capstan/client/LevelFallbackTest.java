@@ -9,8 +9,10 @@ import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
@@ -25,7 +27,7 @@ class LevelFallbackTest {
             ReadOptions.at(Consistency.LINEARIZABLE)
                     .orElse(Consistency.EVENTUAL)
                     .withDeadline(Duration.ofSeconds(4));
-    private static final Outcome ROWS =
+    private static final NodeOutcome ROWS =
             new Outcome.Done(
                     new Result.Rows(List.of(), Bytes.EMPTY),
                     new ShardId(4),
@@ -64,7 +66,7 @@ class LevelFallbackTest {
         SentRequest weak = next(node, Consistency.LINEARIZABLE);
         node.now += 7_000_000;
         node.answer(weak, ROWS);
-        RequestResult result = node.onlyResult();
+        FinishedRequest result = node.onlyResult();
         assertThat(result.outcome()).isEqualTo(ROWS);
         assertThat(result.level()).isEqualTo(Consistency.EVENTUAL);
         assertThat(result.contact()).isEqualTo(weak.to());
@@ -99,7 +101,7 @@ class LevelFallbackTest {
         node.read(LINEARIZABLE_ELSE_EVENTUAL);
         node.answer(node.onlySent(), FakeNode.refused(ErrorCode.LEVEL_UNAVAILABLE));
         while (node.session.unfinished() > 0) node.toNextTimer();
-        assertThat(((Outcome.Refused) node.onlyOutcome()).code()).isEqualTo(ErrorCode.NO_ANSWER);
+        assertThat(((Refusal) node.onlyOutcome()).code()).isEqualTo(ErrorCode.NO_ANSWER);
     }
 
     @Test
@@ -130,12 +132,11 @@ class LevelFallbackTest {
         FakeNode node = FakeNode.withThree();
         node.read(LINEARIZABLE_ELSE_EVENTUAL);
         node.answer(
-                node.onlySent(),
-                new Outcome.Refused(ErrorCode.LEVEL_UNPROVEN, "no replica is that far"));
+                node.onlySent(), new Refusal(ErrorCode.LEVEL_UNPROVEN, "no replica is that far"));
         node.answer(node.onlySent(), FakeNode.refused(ErrorCode.BELOW_FLOOR));
         assertThat(node.onlyOutcome())
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         r -> {
                             assertThat(r.code()).isEqualTo(ErrorCode.BELOW_FLOOR);
                             assertThat(r.message())
@@ -152,7 +153,7 @@ class LevelFallbackTest {
         assertThat(node.now - start).isEqualTo(Duration.ofSeconds(4).toNanos());
         assertThat(node.onlyOutcome())
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         r -> assertThat(r.message()).contains("linearizable else eventual"));
     }
 
@@ -228,7 +229,7 @@ class LevelFallbackTest {
         node.advance(Duration.ofSeconds(4));
         assertThat(node.onlyOutcome())
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         r -> assertThat(r.code()).isEqualTo(ErrorCode.LEVEL_UNPROVEN));
         node.sent();
         node.answer(oldest, FakeNode.DONE);
@@ -275,7 +276,7 @@ class LevelFallbackTest {
         FakeNode node = FakeNode.withThree();
         node.submit(ask, options);
         assertThat(node.sent()).isEmpty();
-        Outcome.Refused refused = (Outcome.Refused) node.onlyOutcome();
+        Refusal refused = (Refusal) node.onlyOutcome();
         assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
         return refused.message();
     }

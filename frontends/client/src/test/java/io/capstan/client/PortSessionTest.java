@@ -10,6 +10,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestPort;
@@ -69,7 +70,7 @@ class PortSessionTest implements RequestPort {
         submit(Requests.put(FakeNode.KEY, Bytes.utf8(user)), user, Consistency.LINEARIZABLE);
     }
 
-    private void answer(Outcome outcome) {
+    private void answer(NodeOutcome outcome) {
         session.answered(calls.getLast().request().id(), outcome, 0);
     }
 

@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.client.FakeNode.SentRequest;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /// The outcome of a command that was not carried out by its deadline: refused if every attempt was
 /// refused, else unknown.
 class RefusedOrUnknownTest {
-    private static final Outcome TOO_FEW = FakeNode.refused(ErrorCode.NO_QUORUM);
+    private static final NodeOutcome TOO_FEW = FakeNode.refused(ErrorCode.NO_QUORUM);
 
     private final FakeNode dialogue = FakeNode.withThree();
 
@@ -149,6 +151,6 @@ class RefusedOrUnknownTest {
     }
 
     private ErrorCode code() {
-        return ((Outcome.Refused) dialogue.onlyOutcome()).code();
+        return ((Refusal) dialogue.onlyOutcome()).code();
     }
 }

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 /// failover.
 class RetryLimitsTest {
 
-    private static final Outcome.Refused BUSY =
-            Refusal.withRetryAfter(new Outcome.Refused(ErrorCode.OVERLOADED, "busy"), 200);
+    private static final Refusal BUSY =
+            Refusal.withRetryAfter(new Refusal(ErrorCode.OVERLOADED, "busy"), 200);
 
     private final FakeNode node = FakeNode.withThree();
 
     /// The node refuses this many new writes; returns the results that the program gets at once.
-    private List<RequestResult> shedNewWrites(int writes) {
+    private List<FinishedRequest> shedNewWrites(int writes) {
         for (int i = 0; i < writes; i++) node.put();
         node.sent().forEach(sent -> node.answer(sent, BUSY));
         return node.session.drainResults();

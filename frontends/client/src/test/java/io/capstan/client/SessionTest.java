@@ -11,6 +11,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Position;
@@ -242,7 +243,7 @@ class SessionTest {
         return reached == null ? Long.MAX_VALUE : reached.position().index();
     }
 
-    private static Outcome done(ShardId shard, long index, HybridTime stamp) {
+    private static NodeOutcome done(ShardId shard, long index, HybridTime stamp) {
         return new Outcome.Done(Result.WRITTEN, shard, ReadPosition.atIndex(index, stamp), stamp);
     }
 
@@ -293,7 +294,7 @@ class SessionTest {
         TreeMap<ShardId, ReadPosition> passed = new TreeMap<>();
         passed.put(new ShardId(2), at(20, 1));
         passed.put(new ShardId(3), at(30, 1));
-        Outcome scanned =
+        NodeOutcome scanned =
                 new Outcome.Done(
                         new Result.Rows(List.of(), Bytes.EMPTY, passed),
                         new ShardId(4),

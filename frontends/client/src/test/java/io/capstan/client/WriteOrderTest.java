@@ -7,7 +7,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +81,7 @@ class WriteOrderTest {
         put(FakeNode.KEY, "c");
         SentRequest first = node.onlySent();
         node.advance(Duration.ofMillis(100));
-        assertThat(node.onlyOutcome()).isInstanceOf(Outcome.Refused.class);
+        assertThat(node.onlyOutcome()).isInstanceOf(Refusal.class);
         node.answer(first, FakeNode.DONE);
         assertThat(value(node.onlySent())).isEqualTo("c");
     }

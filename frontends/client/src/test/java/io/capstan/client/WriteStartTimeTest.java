@@ -6,6 +6,7 @@ import io.capstan.client.FakeNode.SentRequest;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// version, and then the client alone chooses the write's start time.
 class WriteStartTimeTest {
     private static final HybridTime NEWEST = HybridTime.ofMillis(5_000_000);
-    private static final Outcome PRECEDED =
+    private static final NodeOutcome PRECEDED =
             new Outcome.Done(
                     Result.NEWEST_TIMESTAMP,
                     new ShardId(4),
@@ -59,7 +60,7 @@ class WriteStartTimeTest {
     /// The first request only asked for the newest version, so it cannot have written anything.
     @Test
     void aRefusalOfTheOnlyWriteAttemptIsFinal() {
-        Outcome full = FakeNode.refused(ErrorCode.DISK_FULL);
+        NodeOutcome full = FakeNode.refused(ErrorCode.DISK_FULL);
         dialogue.answer(written(), full);
         assertThat(dialogue.onlyOutcome()).isEqualTo(full);
     }

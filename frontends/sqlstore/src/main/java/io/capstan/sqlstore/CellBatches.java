@@ -1,8 +1,8 @@
 package io.capstan.sqlstore;
 
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.Promise;
 import io.capstan.client.ReadOptions;
-import io.capstan.client.RequestResult;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
@@ -12,7 +12,9 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.request.Row;
 import io.capstan.core.wire.MalformedDataException;
@@ -233,17 +235,17 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
 
     @Override
     public Promise<BatchLog.Attempt> write(List<Part> parts) {
-        List<CompletionStage<RequestResult>> sent =
+        List<CompletionStage<FinishedRequest>> sent =
                 parts.stream()
                         .map(part ->
-                                client.submit(
+                                client.send(
                                         tableOf(part),
                                         Consistency.LINEARIZABLE,
                                         CellRequests.command(part.rows(), RowRoom.PROMISED)))
                         .toList();
         for (int i = 0; i < parts.size(); i++) {
-            Outcome outcome = StepWaiter.join(sent.get(i)).outcome();
-            ErrorCode code = outcome instanceof Outcome.Refused refused ? refused.code() : null;
+            NodeOutcome outcome = StepWaiter.join(sent.get(i)).outcome();
+            ErrorCode code = outcome instanceof Refusal refused ? refused.code() : null;
             if (outcome instanceof Outcome.Done
                     || (code == ErrorCode.UNKNOWN_TABLE && isDropped(tableOf(parts.get(i)))))
                 continue;

@@ -1,6 +1,6 @@
 package io.capstan.sqlstore;
 
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
@@ -44,7 +44,7 @@ final class ClusterReplicaReads implements KvReplicaReads {
     public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys, ReadLevel level) {
         List<@Nullable Bytes> values = new ArrayList<>();
         while (values.size() < keys.size()) {
-            List<CompletionStage<RequestResult>> started =
+            List<CompletionStage<FinishedRequest>> started =
                     keys.subList(values.size(), keys.size()).stream()
                             .limit(MAX_CONCURRENT_READS)
                             .map(key -> start(keyspace, Requests.get(key), level))
@@ -71,11 +71,11 @@ final class ClusterReplicaReads implements KvReplicaReads {
         return latest.size();
     }
 
-    private CompletionStage<RequestResult> start(String keyspace, Query query, ReadLevel level) {
+    private CompletionStage<FinishedRequest> start(String keyspace, Query query, ReadLevel level) {
         return keyspaces.call(() -> reads.start(keyspaces.table(keyspace), query, level, deadline));
     }
 
-    private Outcome.Done finishUnchanged(CompletionStage<RequestResult> read, ReadLevel level) {
+    private Outcome.Done finishUnchanged(CompletionStage<FinishedRequest> read, ReadLevel level) {
         Outcome.Done answer = finishInOrder(read, level);
         requireUnchanged(answer.shard(), answer.position());
         if (answer.result() instanceof Result.Rows rows)
@@ -88,7 +88,7 @@ final class ClusterReplicaReads implements KvReplicaReads {
             throw changed();
     }
 
-    private Outcome.Done finishInOrder(CompletionStage<RequestResult> read, ReadLevel level) {
+    private Outcome.Done finishInOrder(CompletionStage<FinishedRequest> read, ReadLevel level) {
         Outcome.Done answer = keyspaces.call(() -> LevelReads.finish(StepWaiter.join(read), level));
         Position reached = answer.position().position();
         if (!reached.equals(latest.merge(answer.shard(), reached, Position::max))) throw changed();

@@ -4,6 +4,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadExtra;
 import io.capstan.core.request.Row;
@@ -47,9 +48,9 @@ record DirectReads(CapstanClient client, VersionCopies copies, LoopWaits loop) {
         Bytes first = request.scan() == null ? request.keys().getFirst() : request.scan().from();
         KvPage.Entry proof = proofNear(first, table, catalogVersion);
         if (proof == null) return null;
-        CompletableFuture<Outcome> outcome =
+        CompletableFuture<NodeOutcome> outcome =
                 client.transactions()
-                        .readOnce(table.id(), query(request, first, proof.key()), DEADLINE)
+                        .sendOnce(table.id(), query(request, first, proof.key()), DEADLINE)
                         .toCompletableFuture();
         return new KvDirectRead() {
             @Override

@@ -1,7 +1,7 @@
 package io.capstan.sqlstore;
 
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.ReadOptions;
-import io.capstan.client.RequestResult;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
@@ -41,23 +41,23 @@ record LevelReads(CapstanClient client) {
                 .thenApply(result -> finish(result, receiver));
     }
 
-    CompletionStage<RequestResult> start(
+    CompletionStage<FinishedRequest> start(
             Table table, Query query, ReadLevel level, Duration deadline) {
         LevelChoice choice = level.choice();
         SessionToken carried = level.session().carried();
-        return table.readWithToken(
+        return table.sendWithToken(
                 query,
                 (choice == null ? ReadOptions.DEFAULT : ReadOptions.at(choice))
                         .withDeadline(deadline),
                 carried.isNone() ? carried : carried.merge(client.sessionToken()));
     }
 
-    static Outcome.Done finish(RequestResult result, ReadLevel level) {
+    static Outcome.Done finish(FinishedRequest result, ReadLevel level) {
         return finish(result, level.session()::answered);
     }
 
     private static Outcome.Done finish(
-            RequestResult result, Consumer<ReadSession.Receipt> receiver) {
+            FinishedRequest result, Consumer<ReadSession.Receipt> receiver) {
         var done = (Outcome.Done) result.outcome();
         receiver.accept(new ReadSession.Receipt(result.level(), done.evidence().staleness()));
         return done;

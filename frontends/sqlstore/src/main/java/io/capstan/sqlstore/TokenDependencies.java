@@ -1,7 +1,7 @@
 package io.capstan.sqlstore;
 
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.ReadOptions;
-import io.capstan.client.RequestResult;
 import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -46,9 +46,9 @@ record TokenDependencies(CapstanClient client, Keyspaces keyspaces) {
         if (known.merge(carried).equals(known) || known.merge(time).equals(known)) return;
         keyspaces.requireThread();
         try {
-            RequestResult proof =
+            FinishedRequest proof =
                     StepWaiter.join(
-                            table.readWithToken(
+                            table.sendWithToken(
                                     ANY_READ,
                                     ReadOptions.at(Consistency.CAUSAL).withDeadline(DEADLINE),
                                     time));

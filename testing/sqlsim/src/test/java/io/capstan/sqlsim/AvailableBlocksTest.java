@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Result;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sqlsim.process.SqlConnection;
@@ -25,7 +25,7 @@ class AvailableBlocksTest extends AvailableCases {
     private int writesUntilCrash;
 
     @Override
-    void answered(Operation operation, Result result) {
+    void answered(NodeOperation operation, Result result) {
         if ((operation instanceof Command.ConditionalWrite || operation instanceof CommitRequest)
                 && writesUntilCrash > 0
                 && counted.add(operation instanceof Command command ? command.writes() : operation)

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.core.catalog.TableFence;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlSession;
@@ -219,7 +219,7 @@ class ConvertedTablesTest extends AvailableCases {
     }
 
     @Override
-    void sentBySql(Operation operation) {
+    void sentBySql(NodeOperation operation) {
         if (operation instanceof Command command
                 && TableFence.isChange(command)
                 && command.writes().getFirst() instanceof Mutation.Put put)

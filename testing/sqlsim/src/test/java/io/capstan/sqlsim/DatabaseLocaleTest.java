@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.CommitRequest;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import java.util.List;
@@ -19,7 +19,7 @@ class DatabaseLocaleTest extends SimulatedSqlCases {
     private int writes;
 
     @Override
-    void sentBySql(Operation operation) {
+    void sentBySql(NodeOperation operation) {
         if (operation instanceof CommitRequest || operation instanceof AdminOperation.CreateTable)
             writes++;
     }

@@ -18,7 +18,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.process.SqlConnection;
@@ -67,7 +67,7 @@ class DirectoryDatabaseTest extends SimulatedSqlCases {
     }
 
     @Override
-    void sentBySql(Operation operation) {
+    void sentBySql(NodeOperation operation) {
         if (operation instanceof CommitRequest commit)
             for (CommitRequest.TablePart part : commit.tables()) {
                 part.rows().keyReads().stream().map(KeyRead::key).forEach(committedKeys::add);

@@ -3,7 +3,7 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
@@ -30,7 +30,7 @@ class FreshSnapshotsTest extends SimulatedSqlCases {
     }
 
     @Override
-    void sentBySql(Operation operation) {
+    void sentBySql(NodeOperation operation) {
         if (operation instanceof TransactionQuery.FindFreshTime(List<String> tables)
                 && !tables.isEmpty()) rounds++;
     }

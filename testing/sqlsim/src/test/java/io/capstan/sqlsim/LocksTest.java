@@ -497,7 +497,7 @@ class LocksTest extends SimulatedSqlCases {
             if (!shard.table().equals(table)) continue;
             for (Member member : shard.members()) {
                 var _ =
-                        client.submit(
+                        client.send(
                                 table,
                                 shard.shard(),
                                 Consistency.LINEARIZABLE,

@@ -2,7 +2,7 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Query;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ class MergedRowsTest extends AvailableCases {
     private boolean hasScanned;
 
     @Override
-    void sentBySql(Operation operation) {
+    void sentBySql(NodeOperation operation) {
         hasScanned |= operation instanceof Query.Scan;
     }
 

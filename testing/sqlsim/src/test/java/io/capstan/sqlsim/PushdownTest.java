@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
@@ -67,7 +67,7 @@ class PushdownTest extends SimulatedSqlCases {
     private int parts;
 
     @Override
-    void answered(Operation operation, Result result) {
+    void answered(NodeOperation operation, Result result) {
         if (!(operation instanceof TransactionQuery.Read read
                 && read.target() instanceof RowsToRead.Part part)) return;
         parts++;

@@ -148,7 +148,7 @@ class RoleCommitTest extends SimulatedSqlCases implements AccessPolicy, WaitLimi
                         roles, editor.result(), changes, HybridTime.ofMillis(1_800_000_000_000L));
         assertThat(RoleLimits.problem(Roles.INITIAL, roles)).isEmpty();
         apply(
-                new UndoRecord(Roles.UNDO_PREFIX + 1, "capstan", changes.subList(0, 3000))
+                new UndoRecord(UndoRecord.PREFIX + 1, "capstan", changes.subList(0, 3000))
                         .creation());
     }
 

@@ -32,7 +32,7 @@ import io.capstan.saga.engine.port.HttpAnswer;
 import io.capstan.saga.engine.port.HttpCall;
 import io.capstan.saga.engine.port.HttpCaller;
 import io.capstan.saga.engine.port.SagaPorts;
-import io.capstan.saga.store.SagaPage;
+import io.capstan.saga.store.SagaListing;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
@@ -179,8 +179,8 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
         status = 200;
         assertThat(after(3, "a").detail()).contains("user ann lacks the privilege write");
         assertThat(run(connection, "SELECT id FROM orders")).isEmpty();
-        SagaPage first = call(() -> engine.list(Optional.empty(), false, Bytes.EMPTY, 1));
-        SagaPage second = call(() -> engine.list(Optional.empty(), false, first.next(), 1));
+        SagaListing first = call(() -> engine.list(Optional.empty(), false, Bytes.EMPTY, 1));
+        SagaListing second = call(() -> engine.list(Optional.empty(), false, first.next(), 1));
         assertThat(Stream.of(first, second).map(page -> page.sagas().getFirst().id()))
                 .containsExactly("b", "a");
     }

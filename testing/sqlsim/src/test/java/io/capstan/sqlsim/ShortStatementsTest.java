@@ -3,7 +3,7 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.request.CommitRequest;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SqlConnection;
@@ -111,7 +111,7 @@ class ShortStatementsTest extends SimulatedSqlCases {
     }
 
     @Override
-    void sentBySql(Operation operation) {
+    void sentBySql(NodeOperation operation) {
         if (operation instanceof CommitRequest) requests.add("commit");
         if (locksTable(operation)) tableLocks++;
         else if (operation instanceof TransactionQuery.Read read)

@@ -3,7 +3,8 @@ package io.capstan.sqlsim;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -38,7 +39,7 @@ abstract class SimulatedSqlCases {
                     return new HostObserver() {
                         @Override
                         public void requestAnswered(
-                                Request request, Outcome outcome, long begunNanos) {
+                                Request request, NodeOutcome outcome, long begunNanos) {
                             sentBySql(request.operation());
                             if (outcome instanceof Outcome.Done done)
                                 answered(request.operation(), done.result());
@@ -88,10 +89,10 @@ abstract class SimulatedSqlCases {
     }
 
     /// A node has answered a request of the SQL engine.
-    void sentBySql(Operation operation) {}
+    void sentBySql(NodeOperation operation) {}
 
     /// The same for one that was carried out.
-    void answered(Operation operation, Result result) {}
+    void answered(NodeOperation operation, Result result) {}
 
     SqlProcess startProcess(int place) {
         var process =
@@ -143,7 +144,7 @@ abstract class SimulatedSqlCases {
     }
 
     /// Whether it asks for a table lock, as a node does now and then for all its writers.
-    static boolean locksTable(Operation operation) {
+    static boolean locksTable(NodeOperation operation) {
         return operation instanceof TransactionQuery.Read read
                 && read.target() instanceof RowsToRead.Keys(List<Bytes> keys)
                 && keys.stream()

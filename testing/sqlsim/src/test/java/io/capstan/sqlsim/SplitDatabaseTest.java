@@ -14,7 +14,7 @@ import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.RowsToRead;
@@ -58,7 +58,7 @@ class SplitDatabaseTest extends SimulatedSqlCases {
     }
 
     @Override
-    void sentBySql(Operation operation) {
+    void sentBySql(NodeOperation operation) {
         if (locksTable(operation)) return;
         if (operation instanceof TransactionQuery.Read read
                 && read.target() instanceof RowsToRead.Keys(List<Bytes> keys))

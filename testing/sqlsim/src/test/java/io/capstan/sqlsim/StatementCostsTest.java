@@ -3,7 +3,7 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.request.CommitRequest;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.ReadExtra;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.sqlsim.process.SqlConnection;
@@ -34,7 +34,7 @@ class StatementCostsTest extends SimulatedSqlCases {
     private int tickets;
 
     @Override
-    void sentBySql(Operation operation) {
+    void sentBySql(NodeOperation operation) {
         if (operation instanceof CommitRequest) entries++;
         if (operation instanceof TransactionQuery.Read read
                 && read.extra().orElse(null) instanceof ReadExtra.TakeTickets(int count))

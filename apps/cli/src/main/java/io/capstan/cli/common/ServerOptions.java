@@ -11,6 +11,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Refusal;
 import io.capstan.server.local.LocalPorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -307,7 +308,7 @@ public final class ServerOptions {
     private String hint(CapstanException failed, String findOut) {
         if (failed.isUnknown() && !findOut.isEmpty()) return "; " + findOut;
         boolean noTable = failed.is(ErrorCode.UNKNOWN_TABLE);
-        if (noTable && !String.valueOf(failed.getMessage()).endsWith("?"))
+        if (noTable && failed.refusal().orElseThrow().reason() != Refusal.Reason.MISSPELLED)
             return "; `capstan table create NAME` makes one";
         boolean alone = server.isEmpty() && failed.is(ErrorCode.NO_ANSWER);
         return alone ? START_HINT : "";

@@ -20,7 +20,7 @@ public record CheckResult(Verdict verdict, String subject, String observation, S
         return new CheckResult(Verdict.PASS, subject, what, "");
     }
 
-    static CheckResult warn(String subject, String what, String advice) {
+    public static CheckResult warn(String subject, String what, String advice) {
         return new CheckResult(Verdict.WARN, subject, what, advice);
     }
 

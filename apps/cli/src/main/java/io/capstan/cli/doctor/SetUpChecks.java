@@ -2,6 +2,7 @@ package io.capstan.cli.doctor;
 
 import io.capstan.backup.schedule.FolderCheck;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.compat.SqlRuleChecks;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;

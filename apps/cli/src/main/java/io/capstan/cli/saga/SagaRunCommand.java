@@ -165,7 +165,7 @@ final class SagaRunCommand implements Callable<Integer> {
             started = sagas.start(chosen, file.definition(), input.fields());
         } catch (CapstanException failure) {
             if (failure.isUnknown()) return unknownStart(chosen, failure);
-            Optional<Integer> line = file.lineOf(String.valueOf(failure.getMessage()));
+            Optional<Integer> line = failure.refusal().flatMap(file::lineOf);
             throw line.isPresent() ? refusal(path, line.get(), failure) : failure;
         }
         return new SagaWatcher(sagas, terminal, waiting.json()).follow(started, waiting.waits());

@@ -7,6 +7,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.ShardDescriptor;
 import java.util.List;
@@ -46,14 +47,14 @@ record DropRisk(CapstanClient client, String name) {
     }
 
     private CompletableFuture<Boolean> answers(ShardDescriptor shard) {
-        return client.submit(
+        return client.send(
                         shard.table(),
                         shard.shard(),
                         Consistency.LINEARIZABLE,
                         new TransactionQuery.ListActivity())
                 .thenApply(result ->
                         result.outcome() instanceof Outcome.Done
-                                || (result.outcome() instanceof Outcome.Refused refused
+                                || (result.outcome() instanceof Refusal refused
                                         && refused.code() == ErrorCode.PERMISSION_DENIED))
                 .toCompletableFuture()
                 .completeOnTimeout(false, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);

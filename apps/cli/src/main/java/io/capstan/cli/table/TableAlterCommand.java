@@ -24,7 +24,7 @@ import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.json.JsonObject;
 import io.capstan.node.Protocols;
 import io.capstan.node.control.TableCreation;
@@ -173,9 +173,8 @@ final class TableAlterCommand implements Callable<Integer> {
         Optional<Directory> directory =
                 Directories.find(client.catalog(ReadOptions.DEFAULT), old.id());
         if (copies && !converts) {
-            Optional<Outcome.Refused> refusal = CopyableTables.refusal(old, directory.isPresent());
-            if (refusal.isPresent())
-                throw CapstanException.refused(refusal.get().code(), refusal.get().message());
+            Optional<Refusal> refusal = CopyableTables.refusal(old, directory.isPresent());
+            if (refusal.isPresent()) throw CapstanException.refused(refusal.get());
             new ClusterJobs(client).requireCopies();
         }
         TableEntry altered =
@@ -224,11 +223,10 @@ final class TableAlterCommand implements Callable<Integer> {
         if (old.id().equals(TableId.SYSTEM))
             throw CapstanException.refused(
                     ErrorCode.SYSTEM_TABLE, "the system table cannot be altered");
-        Optional<Outcome.Refused> refusal =
+        Optional<Refusal> refusal =
                 TableCreation.nodeCountRefusal(
                         policy, client.catalog(ReadOptions.DEFAULT).nodesTakingReplicas());
-        if (refusal.isPresent())
-            throw CapstanException.refused(refusal.get().code(), refusal.get().message());
+        if (refusal.isPresent()) throw CapstanException.refused(refusal.get());
         return new TableEntry(old.id(), old.name(), policy);
     }
 

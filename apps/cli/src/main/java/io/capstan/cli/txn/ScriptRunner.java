@@ -9,7 +9,7 @@ import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.catalog.TransactionalTables;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.TransactionId;
 import java.io.IOException;
@@ -157,7 +157,7 @@ final class ScriptRunner {
                                                 stored,
                                                 ReadOptions.at(Consistency.LINEARIZABLE)
                                                         .orElse(Consistency.EVENTUAL)));
-        Optional<Outcome.Refused> refusal = TransactionalTables.refusal(table.entry());
+        Optional<Refusal> refusal = TransactionalTables.refusal(table.entry());
         if (refusal.isPresent())
             throw CapstanException.refused(refusal.get().code(), refusal.get().message());
         return table;

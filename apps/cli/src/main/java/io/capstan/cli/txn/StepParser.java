@@ -2,7 +2,7 @@ package io.capstan.cli.txn;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.WaitPolicy;
@@ -156,7 +156,7 @@ record StepParser(List<QuotedWords.Word> words, TextLines source) {
         return index < words.size() ? words.get(index).keyword() : "";
     }
 
-    private void refuse(Optional<Outcome.Refused> refusal) {
+    private void refuse(Optional<Refusal> refusal) {
         if (refusal.isPresent())
             throw source.malformed(refusal.get().code() + ": " + refusal.get().message());
     }

@@ -3,6 +3,7 @@ package io.capstan.cli.upgrade;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
+import io.capstan.cli.compat.Corrections;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;

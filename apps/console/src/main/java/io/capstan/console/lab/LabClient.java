@@ -5,7 +5,9 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.console.table.RowRequests;
 import io.capstan.core.Bytes;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.WorkloadRequests;
 import java.time.Duration;
@@ -79,10 +81,10 @@ final class LabClient {
                         writes ? ClientOperation.Kind.PUT : ClientOperation.Kind.GET,
                         owner);
         ClientOperation operation = started.operation();
-        Outcome outcome =
+        NodeOutcome outcome =
                 writes
                         ? put(table, operation)
-                        : session.submit(
+                        : session.send(
                                         table.id(),
                                         operation.level(),
                                         WorkloadRequests.toRequest(operation))
@@ -95,7 +97,7 @@ final class LabClient {
             process += nodes.size();
     }
 
-    private static Outcome put(Table table, ClientOperation operation) {
+    private static NodeOutcome put(Table table, ClientOperation operation) {
         try {
             return table.withReceipts()
                     .put(Bytes.utf8(operation.key()), Bytes.utf8(operation.value().orElseThrow()))
@@ -103,7 +105,7 @@ final class LabClient {
         } catch (CapstanException failure) {
             String message = String.valueOf(failure.getMessage());
             return failure.code()
-                    .<Outcome>map(code -> new Outcome.Refused(code, message))
+                    .<NodeOutcome>map(code -> new Refusal(code, message))
                     .orElseGet(() -> new Outcome.Unknown(message));
         }
     }

@@ -1,6 +1,8 @@
 package io.capstan.console.lab;
 
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.recording.operation.ClientOperation;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -37,7 +39,7 @@ final class RecentAnswers {
     }
 
     synchronized void add(
-            ClientOperation operation, String owner, long stalenessNanos, Outcome outcome) {
+            ClientOperation operation, String owner, long stalenessNanos, NodeOutcome outcome) {
         Kind kind =
                 switch (operation.result()) {
                     case OK, MISMATCH -> stalenessNanos > 0 ? Kind.STALE : Kind.OK;
@@ -47,7 +49,7 @@ final class RecentAnswers {
         error =
                 switch (outcome) {
                     case Outcome.Done _, Outcome.Redirected _ -> "";
-                    case Outcome.Refused refused -> refused.message();
+                    case Refusal refused -> refused.message();
                     case Outcome.Unknown unknown -> unknown.reason();
                 };
         // That a new round's key has no value yet does not show that the node has caught up.

@@ -7,7 +7,7 @@ import io.capstan.console.table.TableGuarantees;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.policy.Guarantees;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.recording.judge.ExpectedGuarantees;
 import io.capstan.recording.judge.RunVerdict;
 import io.capstan.recording.operation.ClientOperation;
@@ -90,7 +90,7 @@ final class RunningVerdicts {
     }
 
     /// Records the outcome. Returns the staleness of a successful read in nanoseconds, otherwise 0.
-    synchronized long end(Started started, Outcome outcome) {
+    synchronized long end(Started started, NodeOutcome outcome) {
         ClientOperation operation = started.operation();
         Round round = started.round();
         round.history.end(

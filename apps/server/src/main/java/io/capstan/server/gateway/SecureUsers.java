@@ -18,7 +18,8 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.server.security.AuditLog;
 import io.capstan.server.security.Caller;
@@ -81,10 +82,11 @@ record SecureUsers(
     }
 
     @Override
-    public Promise<Outcome> changeRoles(User user, RemoteClient client, List<RoleChange> changes) {
+    public Promise<NodeOutcome> changeRoles(
+            User user, RemoteClient client, List<RoleChange> changes) {
         if (isDropped(user))
             return Promise.of(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.PERMISSION_DENIED,
                             user.name() + " was dropped; log in again"));
         var sessions =
@@ -100,7 +102,7 @@ record SecureUsers(
                         new AdminOperation.ChangeRoles(changes),
                         TraceContext.NONE,
                         Cluster.DEADLINE);
-        Promise<Outcome> changed = new Promise<>();
+        Promise<NodeOutcome> changed = new Promise<>();
         sessions.submit(request, Requester.FOREGROUND, changed::complete);
         return changed.always(sessions::close);
     }

@@ -12,7 +12,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.secret.SecretHolder;
 import io.capstan.core.secret.SecretKeys;
@@ -108,18 +110,18 @@ public final class NodeJobs implements NodeService {
     }
 
     /// Called on the host's thread. `reply` is called once, on any thread.
-    public void requested(Request request, Bytes body, Consumer<Outcome> reply) {
+    public void requested(Request request, Bytes body, Consumer<NodeOutcome> reply) {
         Optional<Caller> sender =
                 security.isEmpty()
                         ? Optional.of(Caller.INTERNAL)
                         : security.get().access().sender(request);
         if (sender.isEmpty() || isClosed)
             reply.accept(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.NODE_STOPS, "the node or the connection is closing; retry"));
         else if (!openRequests.tryAcquire())
             reply.accept(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.OVERLOADED,
                             "the node is answering "
                                     + MAX_REQUESTS
@@ -127,16 +129,16 @@ public final class NodeJobs implements NodeService {
         else node.threads().execute(() -> reply.accept(answer(sender.get(), body)));
     }
 
-    private Outcome answer(Caller sender, Bytes body) {
+    private NodeOutcome answer(Caller sender, Bytes body) {
         try {
             JobCall call = JobCall.CODEC.decode(body);
-            Outcome outcome = service.answer(sender.user(), call);
+            NodeOutcome outcome = service.answer(sender.user(), call);
             if (call.action() != JobCall.Action.LIST)
                 security.ifPresent(
                         secure -> secure.audit().recordChange(sender, call.toString(), outcome));
-            return StandingJobService.toSend(outcome);
+            return Refusal.asFinal(outcome);
         } catch (MalformedDataException _) {
-            return new Outcome.Refused(ErrorCode.MALFORMED, "the request about a job is malformed");
+            return new Refusal(ErrorCode.MALFORMED, "the request about a job is malformed");
         } catch (RuntimeException defect) {
             logDefect(defect);
             return new Outcome.Unknown("the node has failed to answer; its log says why");

@@ -4,9 +4,10 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.kernel.memory.MemoryAccount;
@@ -96,22 +97,19 @@ public final class NodeSagas implements NodeService {
         engine.tablesChanged(tables);
     }
 
-    /// Called on the host's thread with a [AdminOperation.SagaRequest]. `reply` is called once, on
-    /// any thread.
-    public void requested(Request request, Consumer<Outcome> reply) {
-        Bytes body = ((AdminOperation.SagaRequest) request.operation()).body();
+    /// Called on the host's thread. `reply` is called once, on any thread.
+    public void requested(Request request, Bytes body, Consumer<NodeOutcome> reply) {
         Optional<Caller> sender = access.sender(request);
         if (sender.isEmpty())
             reply.accept(
-                    new Outcome.Refused(
-                            ErrorCode.NOT_READY, "the request's connection has ended; retry"));
+                    new Refusal(ErrorCode.NOT_READY, "the request's connection has ended; retry"));
         else if (threads.isShutdown())
             reply.accept(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.NODE_STOPS, "the node is shutting down; connect to another"));
         else if (!openRequests.tryAcquire())
             reply.accept(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.OVERLOADED,
                             "the node is answering "
                                     + MAX_REQUESTS
@@ -119,10 +117,10 @@ public final class NodeSagas implements NodeService {
         else Thread.startVirtualThread(() -> reply.accept(answer(sender.get(), body)));
     }
 
-    private Outcome answer(Caller sender, Bytes body) {
+    private NodeOutcome answer(Caller sender, Bytes body) {
         try (MemoryAccount decoded = memory.openAccount()) {
             if (!decoded.tryTake(HEAP_PER_REQUEST_BYTE * body.length()))
-                return new Outcome.Refused(
+                return new Refusal(
                         ErrorCode.OVERLOADED,
                         "the node's memory_budget is used up; try again later, or ask another node");
             return requests.answer(sender, body);

@@ -2,7 +2,7 @@ package io.capstan.server.saga;
 
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.saga.engine.port.Grants;
 import io.capstan.server.security.Caller;
@@ -33,7 +33,7 @@ record SagaAccess(Optional<NodeSecurity> security) implements Grants {
                 : Optional.of(caller.user());
     }
 
-    void audit(Caller caller, String what, Outcome outcome) {
+    void audit(Caller caller, String what, NodeOutcome outcome) {
         security.ifPresent(secure -> secure.audit().recordChange(caller, what, outcome));
     }
 }

@@ -8,15 +8,16 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.MalformedDataException;
-import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.saga.engine.SagaEngine;
 import io.capstan.saga.store.SagaId;
-import io.capstan.saga.store.SagaPage;
+import io.capstan.saga.store.SagaListing;
 import io.capstan.server.security.Caller;
 import java.util.Collections;
 import java.util.List;
@@ -29,25 +30,20 @@ import java.util.stream.IntStream;
 /// 1. The owner of a new saga is the user who has logged in. No request can name another.
 /// 2. To a user who does not administer all tables, another's saga looks like none.
 record SagaRequests(SagaEngine engine, SagaAccess access) {
-    Outcome answer(Caller caller, Bytes body) {
+    NodeOutcome answer(Caller caller, Bytes body) {
         SagaCall call;
         try {
             call = SagaCall.CODEC.decode(body);
         } catch (MalformedDataException e) {
-            return new Outcome.Refused(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
+            return new Refusal(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
         }
-        Outcome outcome = outcome(caller, call);
-        if (!call.onlyReads() || outcome instanceof Outcome.Refused)
+        NodeOutcome outcome = outcome(caller, call);
+        if (!call.onlyReads() || outcome instanceof Refusal)
             change(call).ifPresent(what -> access.audit(caller, what, outcome));
-        boolean isFinalRefusal =
-                outcome instanceof Outcome.Refused refused
-                        && refused.code().retry() != ErrorCode.Retry.SAFE;
-        if (!isFinalRefusal || !call.onlyReads()) return outcome;
-        Row refusal = new Row(Bytes.EMPTY, OutcomeCodec.INSTANCE.encode(outcome), HybridTime.ZERO);
-        return rows(List.of(refusal), Bytes.EMPTY);
+        return call.onlyReads() ? Refusal.asFinal(outcome) : outcome;
     }
 
-    private Outcome outcome(Caller caller, SagaCall call) {
+    private NodeOutcome outcome(Caller caller, SagaCall call) {
         try {
             return carryOut(caller, call);
         } catch (CapstanException failure) {
@@ -55,7 +51,7 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
         }
     }
 
-    private Outcome carryOut(Caller caller, SagaCall call) {
+    private NodeOutcome carryOut(Caller caller, SagaCall call) {
         String user = caller.user();
         return switch (call) {
             case SagaCall.Start it ->
@@ -71,7 +67,7 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
                     done(id, engine.compensate(visible(caller, id).id(), user, force));
             case SagaCall.ListPage wanted -> {
                 int limit = Math.clamp(wanted.limit(), 1, SagaCall.ListPage.MAX_LIMIT);
-                SagaPage page =
+                SagaListing page =
                         engine.list(
                                 access.onlyOwner(caller),
                                 wanted.unfinishedOnly(),
@@ -87,8 +83,8 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
     }
 
     /// The client goes on with the id that it gets.
-    private static Outcome done(String askedId, SagaStatus saga) {
-        return done(List.of(withId(askedId, saga)), Bytes.EMPTY);
+    private static NodeOutcome done(String askedId, SagaStatus saga) {
+        return done(List.of(saga.withId(askedId)), Bytes.EMPTY);
     }
 
     /// Only namesakes keep their full ids.
@@ -97,27 +93,12 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
         return IntStream.range(0, sagas.size())
                 .mapToObj(i ->
                         Collections.frequency(names, names.get(i)) == 1
-                                ? withId(names.get(i), sagas.get(i))
+                                ? sagas.get(i).withId(names.get(i))
                                 : sagas.get(i))
                 .toList();
     }
 
-    private static SagaStatus withId(String id, SagaStatus saga) {
-        return new SagaStatus(
-                id,
-                saga.name(),
-                saga.owner(),
-                saga.state(),
-                saga.needsDecision(),
-                saga.detail(),
-                saga.node(),
-                saga.started(),
-                saga.updated(),
-                saga.steps(),
-                saga.timeline());
-    }
-
-    private static Outcome done(List<SagaStatus> sagas, Bytes continuation) {
+    private static NodeOutcome done(List<SagaStatus> sagas, Bytes continuation) {
         List<Row> rows =
                 sagas.stream()
                         .map(saga ->
@@ -129,7 +110,7 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
         return rows(rows, continuation);
     }
 
-    private static Outcome rows(List<Row> rows, Bytes continuation) {
+    private static NodeOutcome rows(List<Row> rows, Bytes continuation) {
         return new Outcome.Done(
                 new Result.Rows(rows, continuation),
                 ShardId.SYSTEM,

@@ -2,7 +2,9 @@ package io.capstan.server.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.json.JsonObject;
 import io.capstan.json.JsonOutput;
 import io.capstan.server.port.IoErrorText;
@@ -208,8 +210,8 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /// A change that a service of the node has answered.
-    public void recordChange(Caller caller, String what, Outcome outcome) {
-        if (outcome instanceof Outcome.Refused refused)
+    public void recordChange(Caller caller, String what, NodeOutcome outcome) {
+        if (outcome instanceof Refusal refused)
             record(Event.REQUEST_REFUSED, caller, "refused with " + refused.code() + ": " + what);
         else
             record(

@@ -14,6 +14,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
@@ -178,13 +179,13 @@ public final class ClientAccess implements AccessControl {
     }
 
     @Override
-    public Optional<Outcome.Refused> refusal(Request request, Catalog catalog) {
+    public Optional<Refusal> refusal(Request request, Catalog catalog) {
         List<Session> logins = sessions.get(request.origin());
         if (logins == null)
             return Refusal.refused(
                     ErrorCode.NOT_READY, "the request's connection has ended; retry");
         Session session = logins.getLast();
-        Optional<Outcome.Refused> refusal = decide(session, request, catalog);
+        Optional<Refusal> refusal = decide(session, request, catalog);
         if (refusal.isPresent()) {
             if (refusal.get().code() == ErrorCode.PERMISSION_DENIED)
                 audit.record(
@@ -229,7 +230,7 @@ public final class ClientAccess implements AccessControl {
         return denial.isEmpty();
     }
 
-    private Optional<Outcome.Refused> decide(Session session, Request request, Catalog catalog) {
+    private Optional<Refusal> decide(Session session, Request request, Catalog catalog) {
         String user = session.caller().user();
         Optional<Permissions> permissions = roles.permissions(user);
         if (permissions.isEmpty())
@@ -247,12 +248,12 @@ public final class ClientAccess implements AccessControl {
                 .refusal();
     }
 
-    private static Optional<Outcome.Refused> denied(String why) {
-        return Optional.of(new Outcome.Refused(ErrorCode.PERMISSION_DENIED, why));
+    private static Optional<Refusal> denied(String why) {
+        return Optional.of(new Refusal(ErrorCode.PERMISSION_DENIED, why));
     }
 
     @Override
-    public void finished(Request request, Outcome outcome) {
+    public void finished(Request request, NodeOutcome outcome) {
         Change change =
                 request.operation() instanceof AdminOperation
                         ? openChanges.remove(request.id())
@@ -270,7 +271,7 @@ public final class ClientAccess implements AccessControl {
                 change,
                 switch (outcome) {
                     case Outcome.Done _ -> "done";
-                    case Outcome.Refused refused -> "refused with " + refused.code();
+                    case Refusal refused -> "refused with " + refused.code();
                     case Outcome.Redirected _, Outcome.Unknown _ -> "unknown";
                 });
     }

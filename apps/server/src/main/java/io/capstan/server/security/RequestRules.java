@@ -29,12 +29,12 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.ServiceCall;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.KeyRange;
@@ -96,7 +96,7 @@ final class RequestRules {
         this.catalog = catalog;
     }
 
-    Optional<Outcome.Refused> refusal() {
+    Optional<Refusal> refusal() {
         try {
             if (!permissions.include(Grant.EVERYTHING)) check();
             return Optional.empty();
@@ -133,6 +133,8 @@ final class RequestRules {
             case Command command -> command(table(target()), command);
             case CommitRequest commit -> commit(commit);
             case AdminOperation operation -> administer(operation);
+            // The code that answers decides, because it depends on who owns the saga or job.
+            case ServiceCall _ -> {}
         }
     }
 
@@ -228,7 +230,7 @@ final class RequestRules {
             requireRange(table, keys.from(), keys.until());
             return;
         }
-        Optional<Outcome.Refused> refusal =
+        Optional<Refusal> refusal =
                 sqlFeeds.refusal(user, permissions, table.name(), keys, earliestTime(table));
         if (refusal.isPresent()) throw new Denied(refusal.get().code(), refusal.get().message());
     }
@@ -335,10 +337,10 @@ final class RequestRules {
                     require(Grant.on(ADMINISTER, table(bounds.table()).name()));
             case ReadStatistics read -> statistics(read);
             case ReadSize size -> size(size);
-            // The code that answers decides, because it depends on who owns the saga or job.
-            case AdminOperation.SagaRequest _ -> {}
+
             case AdminOperation.ChangeRoles roles when setsOwnPassword(roles.changes()) -> {}
             case AdminOperation.ChangeRoles _,
+                    AdminOperation.SagaRequest _,
                     AdminOperation.ChangeMembers _,
                     AdminOperation.BoundsStep _,
                     AdminOperation.JobOperation _,
@@ -444,7 +446,7 @@ final class RequestRules {
 
     private TableEntry table(TableId id) {
         if (id.equals(TableId.SYSTEM)) require(Grant.EVERYTHING);
-        Optional<Outcome.Refused> replaced = new CopyGate(catalog).replaced(id);
+        Optional<Refusal> replaced = new CopyGate(catalog).replaced(id);
         if (replaced.isPresent()) throw new Denied(replaced.get().code(), replaced.get().message());
         return catalog.table(id).orElseThrow(() -> unknown("table " + id, wasAssigned(id)));
     }

@@ -10,7 +10,6 @@ import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Roles;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
@@ -83,7 +82,7 @@ public final class SqlFeedGrants {
                 && (isCatalog(keyspace, keys) || storageOf(keyspace, keys).isPresent());
     }
 
-    Optional<Outcome.Refused> refusal(
+    Optional<Refusal> refusal(
             String user,
             Permissions permissions,
             String keyspace,
@@ -105,7 +104,7 @@ public final class SqlFeedGrants {
     }
 
     /// The same for a table by its oid. `known` decides if the table has been dropped since.
-    public Optional<Outcome.Refused> refusal(
+    public Optional<Refusal> refusal(
             String user,
             Permissions permissions,
             String database,
@@ -141,7 +140,7 @@ public final class SqlFeedGrants {
     }
 
     /// Without a `table` it decides about the catalog.
-    private Optional<Outcome.Refused> refusal(
+    private Optional<Refusal> refusal(
             String user,
             Permissions permissions,
             String database,
@@ -195,14 +194,14 @@ public final class SqlFeedGrants {
                 : denied(PastRights.denial(user, owner.grantName()));
     }
 
-    private static Optional<Outcome.Refused> unknownTable() {
+    private static Optional<Refusal> unknownTable() {
         return Refusal.refused(
                 ErrorCode.NOT_READY,
                 "this node does not know which SQL table has these rows; retry");
     }
 
-    private static Optional<Outcome.Refused> denied(String why) {
-        return Optional.of(new Outcome.Refused(ErrorCode.PERMISSION_DENIED, why));
+    private static Optional<Refusal> denied(String why) {
+        return Optional.of(new Refusal(ErrorCode.PERMISSION_DENIED, why));
     }
 
     private static boolean readsSomethingIn(String database, Permissions permissions) {

@@ -6,7 +6,7 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.sql.access.PastRights;
@@ -56,7 +56,7 @@ public record OwnerRights(JobNode node, Optional<NodeSecurity> security)
         Permissions held = permissionsOf(user);
         if (hasKeptRead(user, Grant.ALL_TABLES, since)) return;
         for (int attempt = 1; ; attempt++) {
-            Outcome.Refused refusal =
+            Refusal refusal =
                     security.get()
                             .access()
                             .sqlFeeds()
@@ -64,7 +64,7 @@ public record OwnerRights(JobNode node, Optional<NodeSecurity> security)
                             .orElse(null);
             if (refusal == null) return;
             if (refusal.code() != ErrorCode.NOT_READY || attempt == MAX_ATTEMPTS)
-                throw CapstanException.refused(refusal.code(), refusal.message());
+                throw CapstanException.refused(refusal);
             node.client().runtime().sleep(PAUSE);
         }
     }

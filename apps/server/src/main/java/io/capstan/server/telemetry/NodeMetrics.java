@@ -2,7 +2,7 @@ package io.capstan.server.telemetry;
 
 import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.node.control.StandingLease;
@@ -363,7 +363,7 @@ public final class NodeMetrics implements AutoCloseable {
         fsync.record(tookNanos, TimeUnit.NANOSECONDS);
     }
 
-    void answered(Request request, Outcome outcome, long tookNanos) {
+    void answered(Request request, NodeOutcome outcome, long tookNanos) {
         requestMetrics.answered(request, outcome, tookNanos);
     }
 

@@ -6,8 +6,10 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
@@ -313,10 +315,10 @@ final class NodeObserver implements HostObserver {
 
     /// Polls would make an idle cluster look busy, and hide the latency of its few clients.
     @Override
-    public void backgroundReadAnswered(Request request, Outcome outcome, long begunNanos) {}
+    public void backgroundReadAnswered(Request request, NodeOutcome outcome, long begunNanos) {}
 
     @Override
-    public void requestAnswered(Request request, Outcome outcome, long begunNanos) {
+    public void requestAnswered(Request request, NodeOutcome outcome, long begunNanos) {
         long took = clock.monotonicNanos() - begunNanos;
         metrics.answered(request, outcome, took);
         if (request.trace().isNone()) return;
@@ -336,10 +338,10 @@ final class NodeObserver implements HostObserver {
                         .with("outcome", outcomeWord(outcome)));
     }
 
-    private static String outcomeWord(Outcome outcome) {
+    private static String outcomeWord(NodeOutcome outcome) {
         return switch (outcome) {
             case Outcome.Done _ -> "done";
-            case Outcome.Refused refused -> refused.code().toString();
+            case Refusal refused -> refused.code().toString();
             case Outcome.Redirected _, Outcome.Unknown _ -> "unknown";
         };
     }

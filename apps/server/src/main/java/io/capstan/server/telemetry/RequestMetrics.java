@@ -2,9 +2,11 @@ package io.capstan.server.telemetry;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -80,11 +82,11 @@ final class RequestMetrics {
         (wasForwarded ? forwarded : direct).increment();
     }
 
-    void answered(Request request, Outcome outcome, long tookNanos) {
+    void answered(Request request, NodeOutcome outcome, long tookNanos) {
         OperationKind kind = OperationKind.of(request.operation());
         timer(kind, level(request), outcome(outcome))
                 .record(Math.max(0, tookNanos), TimeUnit.NANOSECONDS);
-        if (outcome instanceof Outcome.Refused refused) rejected(refused.code()).increment();
+        if (outcome instanceof Refusal refused) rejected(refused.code()).increment();
     }
 
     private Timer timer(OperationKind kind, int level, int outcome) {
@@ -131,10 +133,10 @@ final class RequestMetrics {
 
     /// A redirect is followed inside the router and never reaches a client; one that could not be
     /// followed has an unknown outcome.
-    private static int outcome(Outcome outcome) {
+    private static int outcome(NodeOutcome outcome) {
         return switch (outcome) {
             case Outcome.Done _ -> 0;
-            case Outcome.Refused _ -> 1;
+            case Refusal _ -> 1;
             case Outcome.Unknown _, Outcome.Redirected _ -> 2;
         };
     }

@@ -3,7 +3,7 @@ package io.capstan.server.telemetry;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.kernel.port.Clock;
 import io.capstan.node.actor.HostObserver;
@@ -176,7 +176,7 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
     }
 
     @Override
-    public void refusedBy(SocketAddress peer, Outcome.Refused why) {
+    public void refusedBy(SocketAddress peer, Refusal why) {
         log.log(
                 LogEvent.of(
                                 LogEventKind.PEER_REFUSES,

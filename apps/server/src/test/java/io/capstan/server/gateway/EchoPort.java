@@ -84,8 +84,7 @@ final class EchoPort implements AutoCloseable, RefusalListener {
     }
 
     @Override
-    public void refusedBy(
-            java.net.SocketAddress peer, io.capstan.core.request.Outcome.Refused why) {}
+    public void refusedBy(java.net.SocketAddress peer, io.capstan.core.request.Refusal why) {}
 
     Socket connect() throws IOException {
         Socket socket = new Socket(listener.address().getAddress(), listener.address().getPort());

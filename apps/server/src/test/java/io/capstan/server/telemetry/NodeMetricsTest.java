@@ -19,9 +19,11 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
@@ -100,8 +102,8 @@ class NodeMetricsTest {
                 Consistency.EVENTUAL);
     }
 
-    private static List<Outcome> outcomes() {
-        List<Outcome> all = new ArrayList<>();
+    private static List<NodeOutcome> outcomes() {
+        List<NodeOutcome> all = new ArrayList<>();
         all.add(
                 new Outcome.Done(
                         Result.WRITTEN,
@@ -109,7 +111,7 @@ class NodeMetricsTest {
                         ReadPosition.atIndex(1, HybridTime.ZERO),
                         HybridTime.ZERO));
         all.add(new Outcome.Unknown("who knows"));
-        for (ErrorCode code : ErrorCode.values()) all.add(new Outcome.Refused(code, "no"));
+        for (ErrorCode code : ErrorCode.values()) all.add(new Refusal(code, "no"));
         return all;
     }
 
@@ -214,7 +216,7 @@ class NodeMetricsTest {
     void theNumberOfSeriesIsBounded() {
         for (Operation ask : asks())
             for (Consistency level : levels())
-                for (Outcome outcome : outcomes())
+                for (NodeOutcome outcome : outcomes())
                     metrics.answered(request(ask, level), outcome, 1_000);
         for (int i = 1; i <= 1_000; i++) metrics.elected(new ShardId(i));
         latestStatus.publish(standing(status(1_000, 100)));
@@ -295,7 +297,7 @@ class NodeMetricsTest {
     @Test
     void requestsAreCountedByOperationLevelAndOutcome() {
         Request get = request(new Query.Get(List.of()), new Consistency.Causal());
-        metrics.answered(get, new Outcome.Refused(ErrorCode.OVERLOADED, "no"), 2_000_000);
+        metrics.answered(get, new Refusal(ErrorCode.OVERLOADED, "no"), 2_000_000);
 
         assertThat(series())
                 .contains(

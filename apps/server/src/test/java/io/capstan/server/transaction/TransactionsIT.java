@@ -18,7 +18,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.HybridTime;
@@ -305,12 +305,12 @@ class TransactionsIT {
                         ReadTime.exactly(future),
                         Optional.empty());
         assertThat(
-                        client.submit(hashed.id(), Consistency.LINEARIZABLE, read)
+                        client.send(hashed.id(), Consistency.LINEARIZABLE, read)
                                 .toCompletableFuture()
                                 .join()
                                 .outcome())
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.CLOCK_AHEAD));
     }
 

@@ -14,8 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// Since when each role has had what lets it read: its existence, grants, memberships and
-/// attributes. The times are attributes that only [#stamped] sets. What has none is older than all
-/// history.
+/// attributes. Only [#stamped] sets the times. What has none is older than all history.
 public final class RoleTimes {
     private static final String SINCE = "since ";
     private static final String CREATED = SINCE + "created";
@@ -39,14 +38,17 @@ public final class RoleTimes {
             Roles before, Roles after, List<RoleChange> changes, HybridTime now) {
         Map<String, String> formerNames = formerNames(before, changes);
         // What a transaction has granted counts from its commit, which may also have masked rows.
+        SortedMap<String, UndecidedChange> undecided = new TreeMap<>(after.history().undecided());
         List<HybridTime> settled =
-                changes.stream()
-                        .filter(change ->
-                                change instanceof RoleChange.Drop
-                                        && change.role().startsWith(Roles.UNDO_PREFIX))
-                        .map(drop -> created(before, drop.role()))
-                        .filter(time -> time.isAfter(HybridTime.ZERO))
+                before.history().undecided().entrySet().stream()
+                        .filter(each -> !undecided.containsKey(each.getKey()))
+                        .map(each -> each.getValue().since())
                         .toList();
+        undecided.replaceAll((name, change) ->
+                before.history()
+                        .undecided()
+                        .getOrDefault(name, new UndecidedChange(change.undo(), now)));
+        SortedMap<String, SortedMap<String, HybridTime>> times = new TreeMap<>();
         SortedMap<String, SortedMap<String, String>> all = new TreeMap<>();
         for (Role role : after.all()) {
             SortedMap<String, String> own = new TreeMap<>(after.attributes(role.name()));
@@ -55,17 +57,18 @@ public final class RoleTimes {
             Map<String, HybridTime> had = earlierTimes(before, role, formerNames);
             for (String fact : facts(after, role)) {
                 boolean identifies = fact.equals(CREATED) || fact.equals(RENAMED);
+                String restored = after.attributes(role.name()).get(RESTORED + fact);
                 HybridTime time =
-                        after.attributes(role.name()).containsKey(RESTORED + fact)
-                                ? time(after, role.name(), RESTORED + fact)
+                        restored != null
+                                ? new HybridTime(Long.parseLong(restored))
                                 : had.getOrDefault(fact, now);
                 if (settled.contains(time) && !identifies) time = now;
                 if (time.isAfter(HybridTime.ZERO)
                         && (identifies || time.plusMillis(KEPT_MILLIS).isAfter(now)))
-                    own.put(fact, Long.toString(time.value()));
+                    times.computeIfAbsent(role.name(), name -> new TreeMap<>()).put(fact, time);
             }
         }
-        return new Roles(after.all(), all);
+        return new Roles(after.all(), all).withHistory(new RoleHistory(times, undecided));
     }
 
     /// What each role was called before the changes. New ones are absent.
@@ -145,9 +148,10 @@ public final class RoleTimes {
     public static HybridTime latest(Roles roles) {
         HybridTime latest = HybridTime.ZERO;
         for (Role role : roles.all())
-            for (String name : roles.attributes(role.name()).keySet())
-                if (name.startsWith(SINCE))
-                    latest = HybridTime.max(latest, time(roles, role.name(), name));
+            for (HybridTime time : roles.history().timesOf(role.name()).values())
+                latest = HybridTime.max(latest, time);
+        for (UndecidedChange change : roles.history().undecided().values())
+            latest = HybridTime.max(latest, change.since());
         return latest;
     }
 
@@ -172,7 +176,7 @@ public final class RoleTimes {
             if (!isKept.test(INHERITS)) own.put(Roles.NO_INHERIT, "");
             attributes.put(role.name(), own);
         }
-        return new Roles(kept, attributes);
+        return new Roles(kept, attributes).withHistory(roles.history());
     }
 
     private static Set<String> facts(Roles roles, Role role) {
@@ -201,7 +205,6 @@ public final class RoleTimes {
     }
 
     private static HybridTime time(Roles roles, String role, String fact) {
-        String value = roles.attributes(role).get(fact);
-        return value == null ? HybridTime.ZERO : new HybridTime(Long.parseLong(value));
+        return roles.history().timesOf(role).getOrDefault(fact, HybridTime.ZERO);
     }
 }

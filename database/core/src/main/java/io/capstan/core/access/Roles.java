@@ -1,5 +1,6 @@
 package io.capstan.core.access;
 
+import io.capstan.core.Internal;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
@@ -32,10 +33,6 @@ public final class Roles {
     /// The attribute of a role to which no row-level security applies.
     public static final String BYPASS_RLS = "bypassrls";
 
-    /// Begins the names of the roles that stand for undecided transactions. SQL gives no role such
-    /// a name.
-    public static final String UNDO_PREFIX = "pg_undo_";
-
     /// Those of a new cluster.
     public static final Roles INITIAL =
             new Roles(
@@ -51,11 +48,21 @@ public final class Roles {
 
     private final SortedMap<String, SortedMap<String, String>> attributes = new TreeMap<>();
 
+    private final RoleHistory history;
+
     public Roles(Collection<Role> roles) {
         this(roles, new TreeMap<>());
     }
 
     public Roles(Collection<Role> roles, SortedMap<String, SortedMap<String, String>> attributes) {
+        this(roles, attributes, RoleHistory.NONE);
+    }
+
+    private Roles(
+            Collection<Role> roles,
+            SortedMap<String, SortedMap<String, String>> attributes,
+            RoleHistory history) {
+        this.history = history;
         for (Role role : roles) byName.put(role.name(), role);
         attributes.forEach((name, own) -> this.attributes.put(name, new TreeMap<>(own)));
     }
@@ -135,5 +142,15 @@ public final class Roles {
                         .flatMap(role -> role.grants().stream())
                         .distinct()
                         .toList());
+    }
+
+    @Internal
+    public RoleHistory history() {
+        return history;
+    }
+
+    @Internal
+    public Roles withHistory(RoleHistory other) {
+        return new Roles(byName.values(), attributes, other);
     }
 }

@@ -6,8 +6,10 @@ import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.Digests;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
@@ -28,7 +30,7 @@ public record Statement(Bytes question, Bytes answer) {
 
     private static final int USUAL_REQUEST_BYTES = 384;
 
-    public static Statement of(Request request, Outcome outcome) {
+    public static Statement of(Request request, NodeOutcome outcome) {
         return new Statement(question(request), answer(outcome));
     }
 
@@ -52,11 +54,11 @@ public record Statement(Bytes question, Bytes answer) {
         return Digests.sha256(out.take());
     }
 
-    public static Bytes answer(Outcome outcome) {
-        Outcome essence =
+    public static Bytes answer(NodeOutcome outcome) {
+        NodeOutcome essence =
                 switch (outcome) {
                     case Outcome.Done done -> done.withEvidence(ReplicaEvidence.NONE);
-                    case Outcome.Refused refused -> new Outcome.Refused(refused.code(), "");
+                    case Refusal refused -> new Refusal(refused.code(), "");
                     case Outcome.Redirected redirected -> redirected;
                     case Outcome.Unknown unknown -> unknown;
                 };

@@ -1,5 +1,6 @@
 package io.capstan.core.catalog;
 
+import io.capstan.core.compat.StoredPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;

@@ -2,11 +2,12 @@ package io.capstan.core.catalog;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
@@ -80,13 +81,14 @@ public record TableCopy(
                 + job;
     }
 
-    /// The answer to every request for the source after the switch. Clients read its words.
-    public Outcome.Refused replacedRefusal() {
-        return new Outcome.Refused(
-                ErrorCode.UNKNOWN_TABLE,
-                "table '"
-                        + source.name()
-                        + "' was replaced by a copy with another policy; open it again by its name");
+    /// The answer to every request for the source after the switch.
+    public Refusal replacedRefusal() {
+        return new Refusal(
+                        ErrorCode.UNKNOWN_TABLE,
+                        "table '"
+                                + source.name()
+                                + "' was replaced by a copy with another policy; open it again by its name")
+                .because(Refusal.Reason.TABLE_REPLACED, source.name());
     }
 
     public Mutation put() {

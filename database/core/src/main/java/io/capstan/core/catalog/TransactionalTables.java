@@ -4,7 +4,6 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import java.util.Optional;
 
@@ -13,7 +12,7 @@ public final class TransactionalTables {
     private TransactionalTables() {}
 
     /// Why the table cannot; empty if it can.
-    public static Optional<Outcome.Refused> refusal(TableEntry table) {
+    public static Optional<Refusal> refusal(TableEntry table) {
         if (table.id().equals(TableId.SYSTEM))
             return Refusal.refused(
                     ErrorCode.SYSTEM_TABLE,

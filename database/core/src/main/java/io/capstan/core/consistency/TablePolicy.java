@@ -2,6 +2,7 @@ package io.capstan.core.consistency;
 
 import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
+import io.capstan.core.compat.ProtocolText;
 import io.capstan.core.shard.Partitioning;
 import java.time.Duration;
 import java.util.Locale;

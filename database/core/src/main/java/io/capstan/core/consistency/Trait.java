@@ -48,7 +48,7 @@ public enum Trait {
     /// be declared.
     LINEARIZABLE('R');
 
-    final char letter;
+    public final char letter;
 
     Trait(char letter) {
         this.letter = letter;

@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.KeyHash;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
@@ -51,8 +51,8 @@ public record ArchiveRows(Partitioning partitioning, KeyRange range) {
     }
 
     /// For a read of an unchecked row. After this code the router asks the other replicas.
-    public static Outcome.Refused refusal(Bytes key) {
-        return new Outcome.Refused(
+    public static Refusal refusal(Bytes key) {
+        return new Refusal(
                 ErrorCode.LEVEL_UNPROVEN,
                 "replicas that were separated are comparing their updates of key "
                         + key

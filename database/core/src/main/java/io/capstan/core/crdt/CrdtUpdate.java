@@ -95,8 +95,7 @@ public final class CrdtUpdate {
     /// The put that carries this update. Only a table with `conflict=crdt` accepts it.
     @Internal
     public Mutation.Put toPut(Bytes key) {
-        return new Mutation.Put(
-                key, CrdtUpdateCodec.encode(this), UpdateRetries.context(UpdateRetries.UNKNOWN));
+        return new Mutation.Put(key, CrdtUpdateCodec.encode(this), UpdateRetries.MARK);
     }
 
     @Override

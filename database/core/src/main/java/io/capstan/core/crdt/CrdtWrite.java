@@ -5,7 +5,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.HybridTime;
@@ -32,7 +32,7 @@ public final class CrdtWrite {
     private final RequestTag tag;
     private final Bytes key;
     private final CrdtState state;
-    private final Optional<Outcome.Refused> refusal;
+    private final Optional<Refusal> refusal;
     private HybridTime newestStamp = HybridTime.ZERO;
     private RequestId name;
     private long lastRetried;
@@ -47,13 +47,14 @@ public final class CrdtWrite {
             Coordinator at,
             Archiving archiving,
             RequestTag tag,
+            long lastRetriedUpdate,
             Mutation write,
             @Nullable VersionedRow before) {
         this.archiving = archiving;
         this.tag = tag;
         key = write.key();
         name = tag.id();
-        lastRetried = UpdateRetries.lastRetried(write);
+        lastRetried = UpdateRetries.isUpdate(write) ? lastRetriedUpdate : UpdateRetries.UNKNOWN;
         state = before == null ? new CrdtState() : CrdtState.of(before);
         archiving.search().ifPresent(search -> search.applyTo(key, state, at.now.millis()));
         coordinator =
@@ -74,7 +75,7 @@ public final class CrdtWrite {
     }
 
     /// Why the writes of a request are refused whatever their rows hold.
-    public static Optional<Outcome.Refused> refusal(List<Mutation> writes) {
+    public static Optional<Refusal> refusal(List<Mutation> writes) {
         TreeSet<Bytes> keys = new TreeSet<>();
         for (Mutation write : writes) {
             if (!keys.add(write.key()))
@@ -103,7 +104,7 @@ public final class CrdtWrite {
 
     /// Why the writes of a request are refused, given their rows. They travel in one message, and a
     /// value takes several times the bytes of its JSON.
-    public static Optional<Outcome.Refused> refusalOfAll(List<CrdtWrite> writes) {
+    public static Optional<Refusal> refusalOfAll(List<CrdtWrite> writes) {
         for (CrdtWrite write : writes) if (write.refusal.isPresent()) return write.refusal;
         long bytes = writes.stream().mapToLong(write -> write.weightAfter).sum();
         if (writes.size() == 1 || bytes <= CrdtLimits.MAX_WHOLE_BYTES) return Optional.empty();
@@ -120,7 +121,7 @@ public final class CrdtWrite {
 
     /// The row was read after the request was admitted, and the node may have paused in between.
     /// Others forget updates and deletions in the belief that no such late write follows.
-    private Optional<Outcome.Refused> checkTime() {
+    private Optional<Refusal> checkTime() {
         boolean isLate =
                 coordinator.now.isAfter(tag.expiry())
                         || coordinator.now.millis() - startTime().millis()
@@ -136,7 +137,7 @@ public final class CrdtWrite {
         return tag.startTime().equals(HybridTime.ZERO) ? coordinator.now : tag.startTime();
     }
 
-    private Optional<Outcome.Refused> parseAndDecide(Mutation write) {
+    private Optional<Refusal> parseAndDecide(Mutation write) {
         CrdtUpdate update;
         Optional<CrdtValue> whole;
         List<Change> building;
@@ -173,7 +174,7 @@ public final class CrdtWrite {
                     "key "
                             + key
                             + " has a later update of this client, and may have forgotten this one; read the key before you repeat it");
-        Optional<Outcome.Refused> unfit = checkContext(context.clock());
+        Optional<Refusal> unfit = checkContext(context.clock());
         if (unfit.isPresent()) return unfit;
         return whole.isPresent()
                 ? decideReplacement(update, whole.get(), building, context)
@@ -181,7 +182,7 @@ public final class CrdtWrite {
     }
 
     /// After this code the router asks the other replicas.
-    private Optional<Outcome.Refused> checkContext(VectorClock seen) {
+    private Optional<Refusal> checkContext(VectorClock seen) {
         if (!state.clock.covers(seen))
             return refused(
                     ErrorCode.CONTEXT_AHEAD,
@@ -198,7 +199,7 @@ public final class CrdtWrite {
         return steps != null && !(steps.isEmpty() && name.equals(tag.id()));
     }
 
-    private Optional<Outcome.Refused> checkMemory(boolean mayBeFull) {
+    private Optional<Refusal> checkMemory(boolean mayBeFull) {
         if (!needsRecord()) return Optional.empty();
         toArchive = archiving.takeChunk(state);
         if (state.updates.hasRoomFor(name, lastRetried, coordinator.horizon)
@@ -224,12 +225,12 @@ public final class CrdtWrite {
         return Optional.of(CrdtValue.fromJson(update.changes.getFirst().text()));
     }
 
-    private Optional<Outcome.Refused> decide(CrdtUpdate update, CrdtContext context) {
+    private Optional<Refusal> decide(CrdtUpdate update, CrdtContext context) {
         long weightBefore = state.weight();
         removeSeen(update, context);
         UpdateChecks checks = new UpdateChecks(key, state);
         for (Change step : update.changes) {
-            Optional<Outcome.Refused> refused = checks.ofStep(step);
+            Optional<Refusal> refused = checks.ofStep(step);
             if (refused.isPresent()) return refused;
         }
         List<Change> rest = update.changes.stream().filter(step -> !step.removes()).toList();
@@ -242,7 +243,7 @@ public final class CrdtWrite {
 
     /// Released clients can put whole values, so this uses only codes that they know. Without a
     /// context the put would add to the present value, which nobody who puts expects.
-    private Optional<Outcome.Refused> decideReplacement(
+    private Optional<Refusal> decideReplacement(
             CrdtUpdate update, CrdtValue whole, List<Change> building, CrdtContext context) {
         Optional<CrdtValue> present = new CrdtRows(state).value();
         if (present.isPresent() && context.clock().counts().isEmpty()) {
@@ -271,7 +272,7 @@ public final class CrdtWrite {
             state.updates.keepForRemoval(context.clock(), coordinator.now.millis());
     }
 
-    private Optional<Outcome.Refused> tooLarge(ErrorCode code, int limit) {
+    private Optional<Refusal> tooLarge(ErrorCode code, int limit) {
         return refused(
                 code,
                 "key "
@@ -287,8 +288,8 @@ public final class CrdtWrite {
         return "; read " + key + " again and write with the context of that read";
     }
 
-    static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
+    static Optional<Refusal> refused(ErrorCode code, String message) {
+        return Optional.of(new Refusal(code, message));
     }
 
     /// Whether the row needs a [DuplicateSearch] before it can be read.

@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.crdt.Contribution.Assignment;
 import io.capstan.core.crdt.Contribution.Increments;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -25,7 +25,7 @@ final class UpdateChecks {
         view = new CrdtRows(state);
     }
 
-    Optional<Outcome.Refused> ofStep(Change step) {
+    Optional<Refusal> ofStep(Change step) {
         if (step.kind() == Change.Kind.DELETE) return Optional.empty();
         Place place = step.place();
         for (int depth = 0; depth <= place.path().size(); depth++) {
@@ -41,7 +41,7 @@ final class UpdateChecks {
                 : Optional.empty();
     }
 
-    private Optional<Outcome.Refused> wrongType(
+    private Optional<Refusal> wrongType(
             List<String> path, List<CrdtType> present, CrdtType wanted) {
         String types =
                 present.stream().map(CrdtType::toString).collect(Collectors.joining(" and a "));
@@ -55,7 +55,7 @@ final class UpdateChecks {
                         + "; use another name, or delete it first");
     }
 
-    private Optional<Outcome.Refused> ofIncrement(Place counter, long amount) {
+    private Optional<Refusal> ofIncrement(Place counter, long amount) {
         long before = view.sum(counter);
         if (amount > 0 ? before > Long.MAX_VALUE - amount : before < Long.MIN_VALUE - amount)
             return CrdtWrite.refused(

@@ -7,8 +7,10 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.FeedPage;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -60,7 +62,7 @@ public final class FeedFollower {
     private long lastNumber;
     private long nextRoundNanos = Long.MIN_VALUE;
     private Optional<HybridTime> lastResolved = Optional.empty();
-    private Optional<Outcome.Refused> failure = Optional.empty();
+    private Optional<Refusal> failure = Optional.empty();
 
     /// Continues at the options' cursor, or else starts as they say.
     public FeedFollower(ClusterId cluster, TableEntry table, FeedOptions options) {
@@ -129,16 +131,15 @@ public final class FeedFollower {
     }
 
     /// The outcome of a poll, whatever it is.
-    public void answered(long number, Outcome outcome, long nowNanos) {
+    public void answered(long number, NodeOutcome outcome, long nowNanos) {
         PolledRange range = polled.remove(number);
         if (range == null || failure.isPresent()) return;
         if (outcome instanceof Outcome.Done done && done.result() instanceof FeedPage page) {
             received(range, page);
-        } else if (outcome instanceof Outcome.Refused refused && !mayPass(refused.code())) {
+        } else if (outcome instanceof Refusal refused && !mayPass(refused.code())) {
             failure = Optional.of(refused);
         } else {
-            String why =
-                    outcome instanceof Outcome.Refused refused ? refused.message() : "no answer";
+            String why = outcome instanceof Refusal refused ? refused.message() : "no answer";
             range.retry = new PolledRange.Retry(why, nowNanos + RETRY_NANOS);
             toPoll.add(range);
         }
@@ -227,7 +228,7 @@ public final class FeedFollower {
     }
 
     /// Why the feed has ended. What had arrived before can still be taken.
-    public Optional<Outcome.Refused> failure() {
+    public Optional<Refusal> failure() {
         return failure;
     }
 

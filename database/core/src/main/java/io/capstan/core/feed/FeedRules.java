@@ -8,7 +8,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.KeyRange;
 import java.util.Optional;
 
@@ -17,7 +17,7 @@ public final class FeedRules {
     private FeedRules() {}
 
     /// Why the table has no feed; empty if it has one.
-    public static Optional<Outcome.Refused> refusal(TableEntry table) {
+    public static Optional<Refusal> refusal(TableEntry table) {
         if (table.id().equals(TableId.SYSTEM))
             return refused(ErrorCode.SYSTEM_TABLE, "the system table has no feed; scan it instead");
         return FeedSupport.obstacle(table.policy())
@@ -34,7 +34,7 @@ public final class FeedRules {
 
     /// Why the table does not answer this poll; empty if it does. Grants are checked for the poll's
     /// keys, so its spans must not lead elsewhere.
-    public static Optional<Outcome.Refused> refusal(TableEntry table, FeedPoll poll) {
+    public static Optional<Refusal> refusal(TableEntry table, FeedPoll poll) {
         KeyRange allowed = FeedCursor.routingKeys(table, poll.keys());
         KeyRange asked = poll.range();
         if (!allowed.contains(asked.from()) || FeedSpans.endsAfter(asked.until(), allowed.until()))
@@ -46,7 +46,7 @@ public final class FeedRules {
 
     /// Why the options' cursor cannot continue a feed of this table; empty if it can, or if there
     /// is none.
-    public static Optional<Outcome.Refused> cursorRefusal(
+    public static Optional<Refusal> cursorRefusal(
             ClusterId cluster, TableEntry table, FeedOptions options) {
         FeedCursor cursor = options.cursor().orElse(null);
         if (cursor == null) return Optional.empty();

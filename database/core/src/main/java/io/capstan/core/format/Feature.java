@@ -269,7 +269,11 @@ public enum Feature {
     STRICTER_COMMITS(15),
 
     /// A replica whose state is damaged asks its peers for theirs. An older node would not answer.
-    STATE_FETCHES(15);
+    STATE_FETCHES(15),
+
+    /// Requests, refusals, policies and roles with tagged fields. An older node could not read
+    /// them.
+    TAGGED_FIELDS(15);
 
     private final int since;
 

@@ -9,7 +9,7 @@ import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 @Internal
 public record PlacementCheck(Localities localities, List<NodeId> takers) {
     /// Why a table with this policy cannot have the placement; empty if it can.
-    public Optional<Outcome.Refused> refusal(TablePolicy policy, Placement placement) {
+    public Optional<Refusal> refusal(TablePolicy policy, Placement placement) {
         if (placement.isNone()) return Optional.empty();
         if (!policy.has(Trait.LEADER_TRANSFER) && !placement.leaderPreference().isNone())
             return impossible(
@@ -36,7 +36,7 @@ public record PlacementCheck(Localities localities, List<NodeId> takers) {
         return nodeRefusal(policy.replicas(), placement);
     }
 
-    private Optional<Outcome.Refused> nodeRefusal(int replicas, Placement placement) {
+    private Optional<Refusal> nodeRefusal(int replicas, Placement placement) {
         List<Locality> all = takers.stream().map(localities::of).toList();
         Optional<Locality> empty =
                 Stream.concat(placement.places().stream(), Stream.of(placement.leaderPreference()))
@@ -75,11 +75,11 @@ public record PlacementCheck(Localities localities, List<NodeId> takers) {
         return Optional.empty();
     }
 
-    private static Optional<Outcome.Refused> impossible(String why) {
-        return Optional.of(new Outcome.Refused(ErrorCode.IMPOSSIBLE_POLICY, why));
+    private static Optional<Refusal> impossible(String why) {
+        return Optional.of(new Refusal(ErrorCode.IMPOSSIBLE_POLICY, why));
     }
 
-    private static Optional<Outcome.Refused> lacksNodes(String why) {
-        return Optional.of(new Outcome.Refused(ErrorCode.NOT_ENOUGH_NODES, why));
+    private static Optional<Refusal> lacksNodes(String why) {
+        return Optional.of(new Refusal(ErrorCode.NOT_ENOUGH_NODES, why));
     }
 }

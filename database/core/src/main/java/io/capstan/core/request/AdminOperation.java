@@ -3,6 +3,7 @@ package io.capstan.core.request;
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.compat.ReleasedServiceCalls;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -114,15 +115,14 @@ public sealed interface AdminOperation extends Operation {
         }
     }
 
-    /// Starts, reads or controls sagas or [standing jobs][StandingJobRequests]. The node only
-    /// passes `body` on, to the code beside it that runs them. The answer is [Result.Rows].
+    /// The public form of a [ServiceCall]. Nodes translate it when it arrives.
     @Internal
     record SagaRequest(Bytes body) implements ClusterAdminOperation {
         /// The call of a standing job may have credentials.
         @Override
         public String toString() {
             return "SagaRequest[body="
-                    + (StandingJobRequests.callOf(this).isPresent() ? "a job's call" : body)
+                    + (ReleasedServiceCalls.isOfJob(this) ? "a job's call" : body)
                     + "]";
         }
     }

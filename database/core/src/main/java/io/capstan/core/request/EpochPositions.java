@@ -20,7 +20,7 @@ public final class EpochPositions {
     private EpochPositions() {}
 
     /// The outcome as it leaves a replica whose last applied entry has this epoch and index.
-    public static Outcome mark(Outcome outcome, long epoch, long index) {
+    public static NodeOutcome mark(NodeOutcome outcome, long epoch, long index) {
         if (!(outcome instanceof Outcome.Done done)
                 || done.result() instanceof Result.AdminCompleted) return outcome;
         ReadPosition position = new ReadPosition(at(epoch, index), done.position().time());

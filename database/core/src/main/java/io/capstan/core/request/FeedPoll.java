@@ -35,13 +35,13 @@ public record FeedPoll(
     }
 
     /// How long the replica may hold the operation back on purpose; 0 unless it is a poll.
-    public static long waitNanos(Operation operation) {
+    public static long waitNanos(NodeOperation operation) {
         if (operation instanceof Query.Program program) return program.waitMillis() * 1_000_000L;
         return operation instanceof FeedPoll poll ? poll.waitMillis * 1_000_000L : 0;
     }
 
     /// Why the poll is refused whatever its table; empty if it is acceptable.
-    Optional<Outcome.Refused> refusal() {
+    Optional<Refusal> refusal() {
         boolean isWithinLimits =
                 spans.size() <= MAX_SPANS
                         && waitMillis <= MAX_WAIT_MILLIS

@@ -20,7 +20,7 @@ public enum OperationKind {
     /// The commit of a transaction, or a step of it.
     COMMIT;
 
-    public static OperationKind of(Operation ask) {
+    public static OperationKind of(NodeOperation ask) {
         return switch (ask) {
             case Command.ConditionalWrite operation ->
                     operation.conditions().isEmpty() ? WRITE : CAS;
@@ -37,6 +37,7 @@ public enum OperationKind {
             case Query.Digest unused -> DIGEST;
             case FeedPoll unused -> FEED;
             case AdminOperation unused -> ADMINISTER;
+            case ServiceCall unused -> ADMINISTER;
         };
     }
 

@@ -20,7 +20,7 @@ public sealed interface Outcome {
             ReadPosition position,
             HybridTime stamp,
             ReplicaEvidence evidence)
-            implements Outcome {
+            implements Outcome, NodeOutcome {
         /// An outcome without evidence.
         public Done(Result result, ShardId shard, ReadPosition reached, HybridTime stamp) {
             this(result, shard, reached, stamp, ReplicaEvidence.NONE);
@@ -58,8 +58,8 @@ public sealed interface Outcome {
 
     /// The request certainly had no effect here. `leader` can carry it out ([NodeId#NONE] if it is
     /// not known); the shard has the given `epoch`.
-    record Redirected(ShardId shard, NodeId leader, long epoch) implements Outcome {}
+    record Redirected(ShardId shard, NodeId leader, long epoch) implements Outcome, NodeOutcome {}
 
     /// The request may or may not take effect, until it expires.
-    record Unknown(String reason) implements Outcome {}
+    record Unknown(String reason) implements Outcome, NodeOutcome {}
 }

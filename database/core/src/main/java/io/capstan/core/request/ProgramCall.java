@@ -19,7 +19,7 @@ public record ProgramCall(int kind, KeyRange keys, Bytes arguments) {
     }
 
     /// Why the call is refused whatever its table; empty if it is acceptable.
-    Optional<Outcome.Refused> refusal(int waitMillis) {
+    Optional<Refusal> refusal(int waitMillis) {
         if (waitMillis > FeedPoll.MAX_WAIT_MILLIS)
             return Refusal.refused(
                     ErrorCode.MALFORMED,
@@ -39,13 +39,13 @@ public record ProgramCall(int kind, KeyRange keys, Bytes arguments) {
     }
 
     /// The call that the operation carries; null if it has none.
-    public static @Nullable ProgramCall of(Operation operation) {
+    public static @Nullable ProgramCall of(NodeOperation operation) {
         if (operation instanceof Command.Program program) return program.call();
         return operation instanceof Query.Program program ? program.call() : null;
     }
 
     /// The size of the operation's call; 0 if it has none.
-    public static int bytesOf(Operation operation) {
+    public static int bytesOf(NodeOperation operation) {
         ProgramCall call = of(operation);
         return call == null ? 0 : call.bytes();
     }

@@ -1,69 +1,112 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Internal;
+import io.capstan.core.field.Field;
+import io.capstan.core.field.Fields;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
-/// The fields of a refusal. `subject` is what its reason is about, or empty.
-///
-/// This is the only class that reads a refusal's text. Earlier releases send and expect the fields
-/// as fixed words in it, and [Outcome.Refused] has no other room, so those words never change.
+/// The request certainly had no effect. The message tells people what happened, to what, and what
+/// to do. Code reads only the code and the fields.
 @Internal
-public record Refusal(
-        ErrorCode code, Reason reason, String subject, Optional<Duration> retryAfter) {
-    private static final Pattern RETRY_AFTER = Pattern.compile("(?s).*; retry_after=(\\d{1,8})ms");
+public record Refusal(ErrorCode code, String message, Fields fields) implements NodeOutcome {
+    public static final Field<Long> RETRY_AFTER_MILLIS = Field.ofNumber(1);
+    private static final Field<Long> REASON = Field.ofNumber(2);
+    private static final Field<String> SUBJECT = Field.ofText(3);
+    private static final Field<Boolean> FINAL = Field.ofFlag(4);
 
-    /// Tells apart refusals that share a code, because released clients cannot decode a new one.
+    /// These three say what is wrong in a saga: the step, whether in its compensation, and which
+    /// reference.
+    public static final Field<String> SAGA_STEP = Field.ofText(5);
+
+    public static final Field<Boolean> IN_COMPENSATION = Field.ofFlag(6);
+    public static final Field<String> SAGA_REFERENCE = Field.ofText(7);
+
+    /// Tells apart refusals that share a code. One of a later release reads as [#NONE].
     public enum Reason {
-        TABLE_REPLACED(
-                ErrorCode.UNKNOWN_TABLE,
-                "table '([^']*)' was replaced by a copy with another policy"),
-        VERSIONS_GONE(ErrorCode.LEVEL_UNAVAILABLE, "(\\S+) no longer has the versions"),
-        /// It never leaves the client, so it needs no words.
-        STALE_SNAPSHOT(null, ""),
-
-        ALREADY_LEADER(ErrorCode.TRANSFER_REFUSED, "(\\S+) leads shard \\S+ already"),
         /// The code says all.
-        NONE(null, "");
+        NONE(0),
+        /// The subject is the table's name.
+        TABLE_REPLACED(1),
+        /// The subject is the shard.
+        VERSIONS_GONE(2),
+        STALE_SNAPSHOT(3),
+        /// The subject is the replica.
+        ALREADY_LEADER(4),
+        /// The subject is a similar name that exists.
+        MISSPELLED(5);
 
-        private final @Nullable ErrorCode code;
-        private final Pattern words;
+        private final long number;
 
-        Reason(@Nullable ErrorCode code, String words) {
-            this.code = code;
-            this.words = Pattern.compile(words);
+        Reason(long number) {
+            this.number = number;
         }
     }
 
-    /// Words count only under their code: other refusals quote keys, which may look like anything.
-    public static Refusal of(Outcome.Refused refused) {
-        ErrorCode code = refused.code();
-        Matcher time = RETRY_AFTER.matcher(refused.message());
-        Optional<Duration> wait = Optional.empty();
-        if (code.category() == ErrorCategory.OVERLOADED && time.lookingAt())
-            wait = Optional.of(Duration.ofMillis(Long.parseLong(time.group(1))));
-        for (Reason reason : Reason.values()) {
-            if (reason.code != code) continue;
-            Matcher words = reason.words.matcher(refused.message());
-            if (words.find())
-                return new Refusal(
-                        code, reason, words.groupCount() > 0 ? words.group(1) : "", wait);
-        }
-        return new Refusal(code, Reason.NONE, "", wait);
+    public Refusal(ErrorCode code, String message) {
+        this(code, message, Fields.NONE);
     }
 
     /// The result of a check that refuses.
-    public static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
+    public static Optional<Refusal> refused(ErrorCode code, String message) {
+        return Optional.of(new Refusal(code, message));
+    }
+
+    public Reason reason() {
+        long number = fields.get(REASON).orElse(0L);
+        for (Reason reason : Reason.values()) if (reason.number == number) return reason;
+        return Reason.NONE;
+    }
+
+    /// What the reason is about, or empty.
+    public String subject() {
+        return fields.get(SUBJECT).orElse("");
+    }
+
+    public Optional<Duration> retryAfter() {
+        return fields.get(RETRY_AFTER_MILLIS).map(Refusal::bounded).map(Duration::ofMillis);
+    }
+
+    /// Whether it answers the request, whatever became of other attempts.
+    public boolean isFinal() {
+        return fields.has(FINAL);
+    }
+
+    public Refusal because(Reason reason, String subject) {
+        return withFields(fields.with(REASON, reason.number).with(SUBJECT, subject));
     }
 
     /// The time is rounded into 1 ms to a day.
-    public static Outcome.Refused withRetryAfter(Outcome.Refused refused, long millis) {
-        long wait = Math.clamp(millis, 1, RequestLimits.MAX_LIFE.toMillis());
-        return new Outcome.Refused(
-                refused.code(), refused.message() + "; retry_after=" + wait + "ms");
+    public static Refusal withRetryAfter(Refusal refused, long millis) {
+        long wait = bounded(millis);
+        return new Refusal(
+                refused.code,
+                refused.message + "; retry_after=" + wait + "ms",
+                refused.fields.with(RETRY_AFTER_MILLIS, wait));
+    }
+
+    private static long bounded(long millis) {
+        return Math.clamp(millis, 1, RequestLimits.MAX_LIFE.toMillis());
+    }
+
+    /// For a request that is safe to repeat: makes a refusal [final][#isFinal] unless it invites a
+    /// retry.
+    public static NodeOutcome asFinal(NodeOutcome outcome) {
+        return outcome instanceof Refusal refusal && refusal.code.retry() != ErrorCode.Retry.SAFE
+                ? refusal.withFields(refusal.fields.with(FINAL, true))
+                : outcome;
+    }
+
+    public Refusal withMessage(String other) {
+        return new Refusal(code, other, fields);
+    }
+
+    public Refusal withFields(Fields other) {
+        return new Refusal(code, message, other);
+    }
+
+    @Override
+    public String toString() {
+        return "Refused[code=" + code + ", message=" + message + fields.asLastComponent() + "]";
     }
 }

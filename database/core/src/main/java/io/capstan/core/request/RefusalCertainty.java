@@ -12,8 +12,9 @@ public final class RefusalCertainty {
     }
 
     /// The refusal if it holds for every attempt, else an unknown outcome.
-    public static Outcome outcome(Outcome.Refused refusal, boolean anotherAttemptIsUncertain) {
-        if (holdsForAllAttempts(refusal.code(), anotherAttemptIsUncertain)) return refusal;
+    public static NodeOutcome outcome(Refusal refusal, boolean anotherAttemptIsUncertain) {
+        if (refusal.isFinal() || holdsForAllAttempts(refusal.code(), anotherAttemptIsUncertain))
+            return refusal;
         return new Outcome.Unknown(
                 "an attempt was refused ("
                         + refusal.message()

@@ -2,12 +2,15 @@ package io.capstan.core.request;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.field.Field;
+import io.capstan.core.field.Fields;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.trace.TraceContext;
+import java.util.Locale;
 
 /// A request of a gateway, a client or an actor.
 ///
@@ -26,7 +29,40 @@ public record Request(
         ReplicaCount replicaCount,
         SessionToken token,
         TraceContext trace,
-        Operation operation) {
+        NodeOperation operation,
+        Fields fields) {
+    /// See `UpdateRetries`.
+    public static final Field<Long> LAST_RETRIED_UPDATE = Field.ofNumber(1);
+
+    /// See `ReleasedServiceCalls`.
+    public static final Field<Boolean> WANTS_REFUSAL_AS_ROW = Field.ofFlag(2);
+
+    /// A request without fields.
+    public Request(
+            RequestTag tag,
+            NodeId origin,
+            TableId table,
+            ShardId shard,
+            long epoch,
+            Consistency level,
+            ReplicaCount replicaCount,
+            SessionToken token,
+            TraceContext trace,
+            NodeOperation operation) {
+        this(
+                tag,
+                origin,
+                table,
+                shard,
+                epoch,
+                level,
+                replicaCount,
+                token,
+                trace,
+                operation,
+                Fields.NONE);
+    }
+
     /// A request that uses the table's number of replicas.
     public Request(
             RequestTag tag,
@@ -37,7 +73,7 @@ public record Request(
             Consistency level,
             SessionToken token,
             TraceContext trace,
-            Operation ask) {
+            NodeOperation ask) {
         this(tag, origin, table, shard, epoch, level, ReplicaCount.AS_TABLE, token, trace, ask);
     }
 
@@ -48,38 +84,126 @@ public record Request(
     /// The same request, sent to a shard that the router found.
     public Request withShard(ShardId found, long itsEpoch) {
         return new Request(
-                tag, origin, table, found, itsEpoch, level, replicaCount, token, trace, operation);
+                tag,
+                origin,
+                table,
+                found,
+                itsEpoch,
+                level,
+                replicaCount,
+                token,
+                trace,
+                operation,
+                fields);
     }
 
     /// The same request, with `relay` as the receiver of the answer.
     public Request withOrigin(NodeId relay) {
         return new Request(
-                tag, relay, table, shard, epoch, level, replicaCount, token, trace, operation);
+                tag,
+                relay,
+                table,
+                shard,
+                epoch,
+                level,
+                replicaCount,
+                token,
+                trace,
+                operation,
+                fields);
     }
 
     public Request withLevel(Consistency other) {
         return new Request(
-                tag, origin, table, shard, epoch, other, replicaCount, token, trace, operation);
+                tag,
+                origin,
+                table,
+                shard,
+                epoch,
+                other,
+                replicaCount,
+                token,
+                trace,
+                operation,
+                fields);
     }
 
     public Request withReplicaCount(ReplicaCount count) {
-        return new Request(tag, origin, table, shard, epoch, level, count, token, trace, operation);
+        return new Request(
+                tag, origin, table, shard, epoch, level, count, token, trace, operation, fields);
     }
 
     /// The same request, recorded in this trace.
     public Request withTrace(TraceContext context) {
         return new Request(
-                tag, origin, table, shard, epoch, level, replicaCount, token, context, operation);
+                tag,
+                origin,
+                table,
+                shard,
+                epoch,
+                level,
+                replicaCount,
+                token,
+                context,
+                operation,
+                fields);
     }
 
     public Request withToken(SessionToken other) {
         return new Request(
-                tag, origin, table, shard, epoch, level, replicaCount, other, trace, operation);
+                tag,
+                origin,
+                table,
+                shard,
+                epoch,
+                level,
+                replicaCount,
+                other,
+                trace,
+                operation,
+                fields);
     }
 
     /// The same request with another operation, usually a part of the original one.
-    public Request withOperation(Operation other) {
+    public Request withOperation(NodeOperation other) {
         return new Request(
-                tag, origin, table, shard, epoch, level, replicaCount, token, trace, other);
+                tag, origin, table, shard, epoch, level, replicaCount, token, trace, other, fields);
+    }
+
+    public Request withFields(Fields other) {
+        return new Request(
+                tag,
+                origin,
+                table,
+                shard,
+                epoch,
+                level,
+                replicaCount,
+                token,
+                trace,
+                operation,
+                other);
+    }
+
+    public <T> Request with(Field<T> field, T value) {
+        return withFields(fields.with(field, value));
+    }
+
+    @Override
+    public String toString() {
+        return String.format(
+                Locale.ROOT,
+                "Request[tag=%s, origin=%s, table=%s, shard=%s, epoch=%s, level=%s, replicaCount=%s, token=%s, trace=%s, operation=%s%s]",
+                tag,
+                origin,
+                table,
+                shard,
+                epoch,
+                level,
+                replicaCount,
+                token,
+                trace,
+                operation,
+                fields.asLastComponent());
     }
 }

@@ -46,7 +46,7 @@ public final class RequestLimits {
     private RequestLimits() {}
 
     /// Why the request is refused; empty if it is acceptable.
-    public static Optional<Outcome.Refused> refusal(Operation operation) {
+    public static Optional<Refusal> refusal(NodeOperation operation) {
         return switch (operation) {
             case Command.ConditionalWrite(
                             var unused,
@@ -71,6 +71,7 @@ public final class RequestLimits {
             case AdminOperation.BoundsStep unused ->
                     refused(ErrorCode.MALFORMED, "only jobs send the steps of a split or merge");
             case AdminOperation unused -> Optional.empty();
+            case ServiceCall unused -> Optional.empty();
             case TransactionQuery unused -> Optional.empty();
             case TransactionCommand.Abort unused -> Optional.empty();
             case TransactionCommand unused ->
@@ -79,11 +80,11 @@ public final class RequestLimits {
     }
 
     /// Why the put or delete is refused; empty if it is acceptable.
-    public static Optional<Outcome.Refused> writeRefusal(Mutation write) {
+    public static Optional<Refusal> writeRefusal(Mutation write) {
         return command(List.of(), List.of(write));
     }
 
-    private static Optional<Outcome.Refused> read(TransactionQuery.Read read) {
+    private static Optional<Refusal> read(TransactionQuery.Read read) {
         return switch (read.target()) {
             case RowsToRead.Keys keys -> get(keys.keys());
             case RowsToRead.Page page ->
@@ -103,7 +104,7 @@ public final class RequestLimits {
         };
     }
 
-    private static Optional<Outcome.Refused> partOfScan(RowsToRead.Part part) {
+    private static Optional<Refusal> partOfScan(RowsToRead.Part part) {
         if (part.ranges().isEmpty() || !KeyRanges.ascend(part.ranges()))
             return refusedAsEmpty(
                     "the ranges of the scan are missing or overlap; send them in order");
@@ -120,7 +121,7 @@ public final class RequestLimits {
         return scan(new Query.Scan(part.keys().from(), part.keys().until(), limit, Bytes.EMPTY));
     }
 
-    private static Optional<Outcome.Refused> commit(CommitRequest commit) {
+    private static Optional<Refusal> commit(CommitRequest commit) {
         List<ReadWriteSet> sets = new ArrayList<>();
         if (commit.clearsUntil().filter(end -> end.length() > MAX_KEY_BYTES).isPresent())
             return refused(ErrorCode.MALFORMED, "the end of the range is longer than a key");
@@ -143,7 +144,7 @@ public final class RequestLimits {
         };
     }
 
-    private static Optional<Outcome.Refused> part(List<ReadWriteSet> sets) {
+    private static Optional<Refusal> part(List<ReadWriteSet> sets) {
         SizeCheck counts = new SizeCheck();
         long rows = 0;
         for (ReadWriteSet set : sets) {
@@ -160,8 +161,7 @@ public final class RequestLimits {
                 TransactionLimits.MAX_PART_ROWS);
     }
 
-    private static Optional<Outcome.Refused> command(
-            List<Condition> conditions, List<Mutation> mutations) {
+    private static Optional<Refusal> command(List<Condition> conditions, List<Mutation> mutations) {
         int parts = conditions.size() + mutations.size();
         if (parts == 0) return refusedAsEmpty("the command names no key; name at least one");
         if (parts > Command.MAX_PARTS) return tooManyParts(parts);
@@ -174,7 +174,7 @@ public final class RequestLimits {
         return counts.refusal();
     }
 
-    private static Optional<Outcome.Refused> get(List<Bytes> keys) {
+    private static Optional<Refusal> get(List<Bytes> keys) {
         if (keys.isEmpty()) return refusedAsEmpty("the get names no key; name at least one");
         if (keys.size() > Command.MAX_PARTS) return tooManyParts(keys.size());
         SizeCheck counts = new SizeCheck();
@@ -182,7 +182,7 @@ public final class RequestLimits {
         return counts.refusal();
     }
 
-    private static Optional<Outcome.Refused> scan(Query.Scan scan) {
+    private static Optional<Refusal> scan(Query.Scan scan) {
         if (scan.limit() < 1)
             return refusedAsEmpty("the limit of a scan must be at least 1, not " + scan.limit());
         SizeCheck counts = new SizeCheck();
@@ -191,7 +191,7 @@ public final class RequestLimits {
         return counts.refusal();
     }
 
-    private static Optional<Outcome.Refused> slice(Query.Slice slice) {
+    private static Optional<Refusal> slice(Query.Slice slice) {
         if (slice.isEmpty()) return refusedAsEmpty("the slice has no room for a row; widen it");
         SizeCheck counts = new SizeCheck();
         counts.checkKey(slice.head());
@@ -200,7 +200,7 @@ public final class RequestLimits {
         return counts.refusal();
     }
 
-    private static Optional<Outcome.Refused> digest(Query.Digest digest) {
+    private static Optional<Refusal> digest(Query.Digest digest) {
         if (digest.limit() < 1)
             return refusedAsEmpty(
                     "the limit of a digest must be at least 1, not " + digest.limit());
@@ -209,7 +209,7 @@ public final class RequestLimits {
 
     /// Why the name is not valid for a table; empty if it is valid. Names consist of letters,
     /// digits, `_`, `-` and `.`, and start with a letter or `_`.
-    public static Optional<Outcome.Refused> nameRefusal(String name) {
+    public static Optional<Refusal> nameRefusal(String name) {
         if (name.length() <= MAX_NAME_BYTES
                 && Gateways.withoutReservedColon(name).matches("[A-Za-z_][A-Za-z0-9_.-]*"))
             return Optional.empty();
@@ -223,11 +223,11 @@ public final class RequestLimits {
                 MAX_NAME_BYTES);
     }
 
-    private static Optional<Outcome.Refused> refusedAsEmpty(String what) {
+    private static Optional<Refusal> refusedAsEmpty(String what) {
         return refused(ErrorCode.MALFORMED, "%s", what);
     }
 
-    private static Optional<Outcome.Refused> tooManyParts(int parts) {
+    private static Optional<Refusal> tooManyParts(int parts) {
         return refused(
                 ErrorCode.TOO_MANY_PARTS,
                 "the request has %d keys, the limit is %d; split it",
@@ -235,15 +235,14 @@ public final class RequestLimits {
                 Command.MAX_PARTS);
     }
 
-    private static Optional<Outcome.Refused> refused(
-            ErrorCode code, String message, Object... values) {
-        return Optional.of(new Outcome.Refused(code, String.format(Locale.ROOT, message, values)));
+    private static Optional<Refusal> refused(ErrorCode code, String message, Object... values) {
+        return Optional.of(new Refusal(code, String.format(Locale.ROOT, message, values)));
     }
 
     /// Adds up the sizes in one request and keeps the first refusal.
     private static final class SizeCheck {
         private long bytes;
-        private Optional<Outcome.Refused> refusal = Optional.empty();
+        private Optional<Refusal> refusal = Optional.empty();
 
         void checkWrite(Mutation write) {
             checkKey(write.key());
@@ -298,11 +297,11 @@ public final class RequestLimits {
                                 MAX_CONTEXT_BYTES));
         }
 
-        private void keepFirst(Optional<Outcome.Refused> found) {
+        private void keepFirst(Optional<Refusal> found) {
             if (refusal.isEmpty()) refusal = found;
         }
 
-        Optional<Outcome.Refused> refusal() {
+        Optional<Refusal> refusal() {
             if (refusal.isPresent() || bytes <= MAX_REQUEST_BYTES) return refusal;
             return refused(
                     ErrorCode.VALUE_TOO_LARGE,

@@ -29,7 +29,7 @@ public interface RequestPort {
     /// Gets outcomes at the end of the host's turn. It may submit, and must neither wait nor throw.
     @FunctionalInterface
     interface Receiver {
-        void answered(RequestId id, Outcome outcome);
+        void answered(RequestId id, NodeOutcome outcome);
     }
 
     ClusterId cluster();

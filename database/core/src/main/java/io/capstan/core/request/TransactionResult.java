@@ -2,6 +2,7 @@ package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.field.Fields;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.KeyRange;
@@ -151,9 +152,22 @@ public sealed interface TransactionResult extends Result {
     }
 
     /// The attempt has not committed and never will.
-    record Aborted(ErrorCode code, String message) implements TransactionResult {
-        public Outcome.Refused asRefusal() {
-            return new Outcome.Refused(code, message);
+    record Aborted(ErrorCode code, String message, Fields fields) implements TransactionResult {
+        public Aborted(ErrorCode code, String message) {
+            this(code, message, Fields.NONE);
+        }
+
+        public Aborted(Refusal why) {
+            this(why.code(), why.message(), why.fields());
+        }
+
+        public Refusal asRefusal() {
+            return new Refusal(code, message, fields);
+        }
+
+        @Override
+        public String toString() {
+            return "Aborted[code=" + code + ", message=" + message + fields.asLastComponent() + "]";
         }
     }
 

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
@@ -52,7 +53,8 @@ public final class MultiShardScan {
 
     /// Adds a shard's rows. Returns the whole answer if the scan ends here; if it is empty, the
     /// shard that begins at this one's end is next.
-    public Optional<Outcome> addPage(Outcome.Done done, Result.Rows page, ShardDescriptor shard) {
+    public Optional<NodeOutcome> addPage(
+            Outcome.Done done, Result.Rows page, ShardDescriptor shard) {
         evidence = first ? done.evidence() : evidence.merge(done.evidence());
         first = false;
         rows.addAll(page.rows());

@@ -2,6 +2,8 @@ package io.capstan.core.wire;
 
 import io.capstan.core.Bytes;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -53,5 +55,23 @@ public interface Codec<T> {
                     value.ifPresent(present -> codec.write(present, out));
                 },
                 in -> in.bool() ? Optional.of(codec.read(in)) : Optional.empty());
+    }
+
+    static <T> Codec<SortedMap<String, T>> byName(Codec<T> codec) {
+        return of(
+                (map, out) -> {
+                    out.varint(map.size());
+                    map.forEach((name, value) -> codec.write(value, out.text(name)));
+                },
+                in -> {
+                    SortedMap<String, T> map = new TreeMap<>();
+                    for (int i = in.count(); i > 0; i--) {
+                        String name = in.text();
+                        if (!map.isEmpty() && name.compareTo(map.lastKey()) <= 0)
+                            throw new MalformedDataException("names are out of order");
+                        map.put(name, codec.read(in));
+                    }
+                    return map;
+                });
     }
 }

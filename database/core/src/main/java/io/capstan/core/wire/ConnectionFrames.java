@@ -5,7 +5,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Network;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
 import java.util.Optional;
@@ -16,16 +16,15 @@ public final class ConnectionFrames {
     private ConnectionFrames() {}
 
     public static Bytes refusal(ErrorCode code, String message) {
-        return frame(
-                Envelope.REFUSED, OutcomeCodec.INSTANCE.encode(new Outcome.Refused(code, message)));
+        return frame(Envelope.REFUSED, OutcomeCodec.INSTANCE.encode(new Refusal(code, message)));
     }
 
     /// Empty for any other frame.
-    public static Optional<Outcome.Refused> refusalIn(Bytes frame) {
+    public static Optional<Refusal> refusalIn(Bytes frame) {
         return body(Envelope.REFUSED, frame)
                 .map(OutcomeCodec.INSTANCE::decode)
-                .filter(Outcome.Refused.class::isInstance)
-                .map(Outcome.Refused.class::cast);
+                .filter(Refusal.class::isInstance)
+                .map(Refusal.class::cast);
     }
 
     public static Bytes login(Bytes message) {

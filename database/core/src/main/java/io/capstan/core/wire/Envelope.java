@@ -36,7 +36,8 @@ public record Envelope(
     /// for the request, and in `to` its [RequestMarks]; older nodes ignore both.
     public static final int REQUEST = 2;
 
-    /// A [io.capstan.core.id.RequestId] and its [io.capstan.core.request.Outcome].
+    /// A [io.capstan.core.id.RequestId] and its [io.capstan.core.request.NodeOutcome]. From release
+    /// 0.5 on, `epoch` is the cluster version that the sender uses.
     public static final int OUTCOME = 3;
 
     /// A message of the liveness layer.
@@ -90,6 +91,10 @@ public record Envelope(
     /// older clients can decode. They skip this.
     public static final int CAUSAL_PAST = 17;
 
+    /// The fields of the refusal in the [#OUTCOME] before it in the same frame. Older clients skip
+    /// it.
+    public static final int REFUSAL_FIELDS = 18;
+
     /// A `SessionKey` for the requests that follow. It and the next three kinds are sent only for
     /// tables whose replicas may lie.
     public static final int SESSION_KEY = 20;
@@ -120,7 +125,7 @@ public record Envelope(
 
     /// Whether it completes the [#OUTCOME] before it, and so must be in the same frame.
     public boolean completesOutcome() {
-        return kind == ROW_EXPIRIES || kind == CAUSAL_PAST;
+        return kind == ROW_EXPIRIES || kind == CAUSAL_PAST || kind == REFUSAL_FIELDS;
     }
 
     public boolean concernsLink() {

@@ -2,11 +2,12 @@ package io.capstan.core.wire;
 
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 
 /// Encodes the outcome of a request.
-public enum OutcomeCodec implements Codec<Outcome> {
+public enum OutcomeCodec implements Codec<NodeOutcome> {
     INSTANCE;
 
     private static final int DONE = 1;
@@ -15,7 +16,7 @@ public enum OutcomeCodec implements Codec<Outcome> {
     private static final int UNKNOWN = 4;
 
     @Override
-    public void write(Outcome value, WireWriter out) {
+    public void write(NodeOutcome value, WireWriter out) {
         switch (value) {
             case Outcome.Done done -> {
                 out.u8(DONE).i64(done.shard().value());
@@ -24,8 +25,7 @@ public enum OutcomeCodec implements Codec<Outcome> {
                 ReplicaEvidenceCodec.INSTANCE.write(done.evidence(), out);
                 ResultCodec.INSTANCE.write(done.result(), out);
             }
-            case Outcome.Refused refused ->
-                    out.u8(REFUSED).varint(refused.code().number()).text(refused.message());
+            case Refusal refused -> RefusalCodec.INSTANCE.write(refused, out.u8(REFUSED));
             case Outcome.Redirected redirected ->
                     out.u8(REDIRECTED)
                             .i64(redirected.shard().value())
@@ -36,11 +36,11 @@ public enum OutcomeCodec implements Codec<Outcome> {
     }
 
     @Override
-    public Outcome read(WireReader in) {
+    public NodeOutcome read(WireReader in) {
         int kind = in.u8();
         return switch (kind) {
             case DONE -> done(in);
-            case REFUSED -> new Outcome.Refused(code(in.varintAsInt()), in.text());
+            case REFUSED -> RefusalCodec.INSTANCE.read(in);
             case REDIRECTED ->
                     new Outcome.Redirected(
                             new ShardId(in.i64()), new NodeId(in.i64()), in.varint());
@@ -49,16 +49,11 @@ public enum OutcomeCodec implements Codec<Outcome> {
         };
     }
 
-    private static Outcome done(WireReader in) {
+    private static NodeOutcome done(WireReader in) {
         var shard = new ShardId(in.i64());
         var reached = ReadPositionCodec.INSTANCE.read(in);
         var stamp = HybridTimeCodec.INSTANCE.read(in);
         var evidence = ReplicaEvidenceCodec.INSTANCE.read(in);
         return new Outcome.Done(ResultCodec.INSTANCE.read(in), shard, reached, stamp, evidence);
-    }
-
-    static ErrorCode code(int number) {
-        for (ErrorCode code : ErrorCode.values()) if (code.number() == number) return code;
-        throw new MalformedDataException("unknown error number: " + number);
     }
 }

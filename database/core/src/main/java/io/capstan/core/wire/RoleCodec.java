@@ -5,9 +5,16 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Role;
+import io.capstan.core.access.RoleHistory;
 import io.capstan.core.access.Roles;
+import io.capstan.core.access.UndecidedChange;
+import io.capstan.core.compat.ReleasedRoles;
+import io.capstan.core.field.Field;
+import io.capstan.core.field.Fields;
+import io.capstan.core.time.HybridTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,52 +24,67 @@ import java.util.stream.Stream;
 public enum RoleCodec implements Codec<Role> {
     INSTANCE;
 
-    /// An attribute is stored as a grant on this and its name, with its value as the prefix. Such a
-    /// grant allows nothing and cannot be given, so earlier releases can read and keep it.
-    private static final String ATTRIBUTE = "sql.attribute.";
+    /// Begins the row with all roles. Then come its fields, and each role with its own.
+    private static final Bytes WITH_FIELDS = Bytes.wrap(new byte[] {0, 1});
+
+    private static final Field<SortedMap<String, UndecidedChange>> UNDECIDED =
+            FieldsCodec.field(
+                    1,
+                    Codec.byName(
+                            Codec.of(
+                                    (change, out) ->
+                                            HybridTimeCodec.INSTANCE.write(
+                                                    change.since(), out.bytes(change.undo())),
+                                    in ->
+                                            new UndecidedChange(
+                                                    in.bytes(),
+                                                    HybridTimeCodec.INSTANCE.read(in)))));
+
+    private static final Field<SortedMap<String, String>> ROLE_ATTRIBUTES =
+            FieldsCodec.textsByName(1);
+    private static final Field<SortedMap<String, HybridTime>> ROLE_TIMES =
+            FieldsCodec.field(2, Codec.byName(HybridTimeCodec.INSTANCE));
 
     /// The value of the row with all roles.
     public static Bytes encodeAll(Roles roles) {
-        WireWriter out = new WireWriter();
-        ListCodec.write(
-                roles.all().stream().map(role -> withAttributes(role, roles)).toList(),
-                INSTANCE,
-                out);
+        WireWriter out = new WireWriter().raw(WITH_FIELDS);
+        FieldsCodec.INSTANCE.write(plus(Fields.NONE, UNDECIDED, roles.history().undecided()), out);
+        out.varint(roles.all().size());
+        for (Role role : roles.all()) {
+            INSTANCE.write(role, out);
+            Fields fields = plus(Fields.NONE, ROLE_ATTRIBUTES, roles.attributes(role.name()));
+            FieldsCodec.INSTANCE.write(
+                    plus(fields, ROLE_TIMES, roles.history().timesOf(role.name())), out);
+        }
         return out.take();
     }
 
-    private static Role withAttributes(Role role, Roles roles) {
-        List<Grant> grants = new ArrayList<>(role.grants());
-        roles.attributes(role.name())
-                .forEach((name, value) ->
-                        grants.add(
-                                new Grant(Privilege.CREATE, ATTRIBUTE + name, Bytes.utf8(value))));
-        return role.withGrants(grants);
+    private static <T extends Map<?, ?>> Fields plus(Fields fields, Field<T> field, T value) {
+        return value.isEmpty() ? fields : fields.with(field, value);
     }
 
-    private static Role withoutAttributes(Role stored, SortedMap<String, String> found) {
-        List<Grant> grants = new ArrayList<>();
-        for (Grant grant : stored.grants()) {
-            if (grant.tables().startsWith(ATTRIBUTE))
-                found.put(grant.tables().substring(ATTRIBUTE.length()), grant.prefix().utf8());
-            else grants.add(grant);
-        }
-        return stored.withGrants(grants);
+    public static boolean hasFields(Bytes row) {
+        return row.startsWith(WITH_FIELDS);
     }
 
     /// The row does not exist before the first change.
     public static Roles decodeAll(Optional<Bytes> row) {
         if (row.isEmpty()) return Roles.INITIAL;
-        WireReader in = new WireReader(row.get());
+        if (!hasFields(row.get())) return ReleasedRoles.decode(row.get());
+        WireReader in = new WireReader(row.get().slice(WITH_FIELDS.length(), row.get().length()));
+        var undecided = FieldsCodec.INSTANCE.read(in).get(UNDECIDED).orElseGet(TreeMap::new);
         List<Role> roles = new ArrayList<>();
         SortedMap<String, SortedMap<String, String>> attributes = new TreeMap<>();
-        for (Role stored : ListCodec.read(in, INSTANCE))
-            roles.add(
-                    withoutAttributes(
-                            stored,
-                            attributes.computeIfAbsent(stored.name(), name -> new TreeMap<>())));
+        SortedMap<String, SortedMap<String, HybridTime>> times = new TreeMap<>();
+        for (int i = in.count(); i > 0; i--) {
+            Role role = INSTANCE.read(in);
+            Fields fields = FieldsCodec.INSTANCE.read(in);
+            roles.add(role);
+            fields.get(ROLE_ATTRIBUTES).ifPresent(own -> attributes.put(role.name(), own));
+            fields.get(ROLE_TIMES).ifPresent(own -> times.put(role.name(), own));
+        }
         in.requireEnd();
-        return new Roles(roles, attributes);
+        return new Roles(roles, attributes).withHistory(new RoleHistory(times, undecided));
     }
 
     @Override

@@ -66,10 +66,8 @@ public final class TransactionCodecs {
 
     static final Codec<TransactionResult.Aborted> ABORTED =
             Codec.of(
-                    (aborted, out) -> out.varint(aborted.code().number()).text(aborted.message()),
-                    in ->
-                            new TransactionResult.Aborted(
-                                    OutcomeCodec.code(in.varintAsInt()), in.text()));
+                    (aborted, out) -> RefusalCodec.INSTANCE.write(aborted.asRefusal(), out),
+                    in -> new TransactionResult.Aborted(RefusalCodec.INSTANCE.read(in)));
 
     private TransactionCodecs() {}
 

@@ -12,8 +12,9 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.keys.Digests;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.time.HybridTime;
@@ -26,7 +27,7 @@ class AttestFormatsTest {
     private static final RequestId ID = new RequestId(new ClientId(1), 2);
     private static final NodeId NODE = new NodeId(3);
     private static final Bytes KEY = Bytes.utf8("k".repeat(32));
-    private static final Outcome REFUSED = new Outcome.Refused(ErrorCode.OVERLOADED, "");
+    private static final NodeOutcome REFUSED = new Refusal(ErrorCode.OVERLOADED, "");
 
     @Test
     void aStatementKeepsItsBytes() {

@@ -2,6 +2,7 @@ package io.capstan.core.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;

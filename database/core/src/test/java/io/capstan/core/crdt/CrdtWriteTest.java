@@ -10,9 +10,10 @@ import static io.capstan.core.crdt.Replica.tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.compat.ReleasedRequests;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.wire.ResultCodec;
 import java.util.List;
@@ -39,10 +40,7 @@ class CrdtWriteTest {
 
     /// An increment by 1 as its client sends it.
     private static Optional<ErrorCode> count(Replica at, long client, long number, long retried) {
-        Bytes update = increment(1).toPut(KEY).value();
-        return at.write(
-                tag(client, number, at.millis),
-                new Mutation.Put(KEY, update, UpdateRetries.context(retried)));
+        return at.write(tag(client, number, at.millis), retried, increment(1).toPut(KEY));
     }
 
     @Test
@@ -279,7 +277,7 @@ class CrdtWriteTest {
                     .contains(ErrorCode.MALFORMED);
         assertThat(
                         CrdtWrite.refusal(List.of(increment(1).toPut(KEY), increment(1).toPut(KEY)))
-                                .map(Outcome.Refused::code))
+                                .map(Refusal::code))
                 .contains(ErrorCode.MALFORMED);
     }
 
@@ -302,7 +300,7 @@ class CrdtWriteTest {
         Bytes state = Objects.requireNonNull(a.row).versions().getFirst().value().orElseThrow();
         CrdtUpdate all =
                 update.and(remove("y")).and(delete()).withId("i").withContext(Bytes.utf8("c"));
-        assertThat(UpdateRetries.context(7).hex()).isEqualTo("c10000000000000007");
+        assertThat(ReleasedRequests.context(7).hex()).isEqualTo("c10000000000000007");
         assertThat(ResultCodec.INSTANCE.encode(new Result.WrittenByRetry()).hex()).isEqualTo("09");
         assertThat(all.toPut(KEY).value().hex())
                 .isEqualTo(

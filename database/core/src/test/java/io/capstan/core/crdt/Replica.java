@@ -7,7 +7,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
@@ -56,6 +56,10 @@ final class Replica {
     }
 
     Optional<ErrorCode> write(RequestTag tag, Mutation mutation) {
+        return write(tag, UpdateRetries.UNKNOWN, mutation);
+    }
+
+    Optional<ErrorCode> write(RequestTag tag, long lastRetried, Mutation mutation) {
         var coordinator =
                 new CrdtWrite.Coordinator(TABLE, HybridTime.ofMillis(millis), horizon, 600_000);
         CrdtWrite write =
@@ -63,14 +67,15 @@ final class Replica {
                         coordinator,
                         new Archiving(ARCHIVE, chunkRecords, millis, search),
                         tag,
+                        lastRetried,
                         mutation,
                         row);
-        Optional<Outcome.Refused> refusal =
+        Optional<Refusal> refusal =
                 CrdtWrite.refusal(List.of(mutation))
                         .or(() -> CrdtWrite.refusalOfAll(List.of(write)));
         if (refusal.isEmpty())
             write.toRows(new Dot(writer, ++events), coordinator.now()).forEach(this::merge);
-        return refusal.map(Outcome.Refused::code);
+        return refusal.map(Refusal::code);
     }
 
     /// A new request of this replica's own client.

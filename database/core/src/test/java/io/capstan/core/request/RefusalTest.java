@@ -2,6 +2,7 @@ package io.capstan.core.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.compat.RefusalWords;
 import io.capstan.core.request.Refusal.Reason;
 import java.time.Duration;
 import java.util.List;
@@ -9,11 +10,10 @@ import org.junit.jupiter.api.Test;
 
 /// Earlier releases write and read the sentences in this test.
 class RefusalTest {
-    private static final Outcome.Refused BUSY =
-            new Outcome.Refused(ErrorCode.OVERLOADED, "n1 is busy");
+    private static final Refusal BUSY = new Refusal(ErrorCode.OVERLOADED, "n1 is busy");
 
     private static Refusal read(ErrorCode code, String message) {
-        return Refusal.of(new Outcome.Refused(code, message));
+        return RefusalWords.withFields(new Refusal(code, message));
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
@@ -55,7 +56,7 @@ class MultiShardScanTest {
                             new ReadPosition(
                                     positionOf.apply(here.shard()), HybridTime.ofMillis(1)),
                             HybridTime.ofMillis(1));
-            Optional<Outcome> whole = scan.addPage(done, (Result.Rows) done.result(), here);
+            Optional<NodeOutcome> whole = scan.addPage(done, (Result.Rows) done.result(), here);
             if (whole.isPresent()) return (Outcome.Done) whole.get();
         }
     }

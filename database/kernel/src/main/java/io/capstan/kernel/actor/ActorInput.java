@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.policy.PolicyChange;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
@@ -21,7 +21,7 @@ public sealed interface ActorInput<M extends Message> {
     record RequestReceived<M extends Message>(Request request) implements ActorInput<M> {}
 
     /// The answer to an [Outbox#call] of this actor.
-    record CallAnswered<M extends Message>(RequestId id, Outcome outcome)
+    record CallAnswered<M extends Message>(RequestId id, NodeOutcome outcome)
             implements ActorInput<M> {}
 
     record TimerFired<M extends Message>(Timer timer) implements ActorInput<M> {}

@@ -1,7 +1,7 @@
 package io.capstan.kernel.actor;
 
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 
 /// An applied command and what the state machine made of it.
-public record CommandResult(Command command, Outcome outcome) {}
+public record CommandResult(Command command, NodeOutcome outcome) {}

@@ -3,7 +3,7 @@ package io.capstan.kernel.actor;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
@@ -58,7 +58,7 @@ public interface Outbox<M extends Message> {
 
     /// Answers a request without the state machine: refused, redirected, unknown, or an
     /// administrative operation completed. The answer goes to the request's origin.
-    void reply(RequestId id, Outcome outcome);
+    void reply(RequestId id, NodeOutcome outcome);
 
     /// Sends a request from this actor to any shard. The answer arrives as
     /// [ActorInput.CallAnswered].

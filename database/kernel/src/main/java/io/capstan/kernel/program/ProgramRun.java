@@ -5,7 +5,7 @@ import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
@@ -20,8 +20,8 @@ public sealed interface ProgramRun {
     record Returned(Bytes output, List<Mutation> writes, long costBytes) implements ProgramRun {}
 
     record Failed(boolean isOverBudget, String reason, long costBytes) implements ProgramRun {
-        public Outcome.Refused refusal(int kind) {
-            return new Outcome.Refused(
+        public Refusal refusal(int kind) {
+            return new Refusal(
                     isOverBudget ? ErrorCode.TOO_MANY_PARTS : ErrorCode.MALFORMED,
                     "shard program "
                             + kind

@@ -4,12 +4,14 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.RoleHistory;
 import io.capstan.core.access.RoleNames;
 import io.capstan.core.access.Roles;
+import io.capstan.core.access.UndecidedChange;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.secret.AccessKey;
+import io.capstan.core.time.HybridTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -27,22 +29,28 @@ public final class RoleEditor {
 
     private final SortedMap<String, SortedMap<String, String>> attributes = new TreeMap<>();
 
+    private final SortedMap<String, SortedMap<String, HybridTime>> times;
+    private final SortedMap<String, UndecidedChange> undecided;
+
     public RoleEditor(Roles before) {
+        times = new TreeMap<>(before.history().times());
+        undecided = new TreeMap<>(before.history().undecided());
         before.all().forEach(this::put);
         for (String name : roles.keySet())
             attributes.put(name, new TreeMap<>(before.attributes(name)));
     }
 
     public Roles result() {
-        return new Roles(roles.values(), attributes);
+        return new Roles(roles.values(), attributes).withHistory(new RoleHistory(times, undecided));
     }
 
     /// Why the change is refused; empty if it was applied.
-    public Optional<Outcome.Refused> apply(RoleChange change) {
+    public Optional<Refusal> apply(RoleChange change) {
         String name = change.role();
         Optional<String> badName = RoleNames.problem(name);
         if (badName.isPresent()) return invalid(badName.get());
         Role role = roles.get(name);
+        if (role == null && changesUndecided(change)) return Optional.empty();
         if (role == null && change instanceof RoleChange.Drop drop && drop.ifExists())
             return Optional.empty();
         if (role == null)
@@ -59,7 +67,7 @@ public final class RoleEditor {
         return switch (change) {
             case RoleChange.Create unused ->
                     Optional.of(
-                            new Outcome.Refused(
+                            new Refusal(
                                     ErrorCode.ROLE_EXISTS,
                                     "the user or role '"
                                             + name
@@ -93,15 +101,22 @@ public final class RoleEditor {
         };
     }
 
-    private Optional<Outcome.Refused> drop(String name) {
+    private boolean changesUndecided(RoleChange change) {
+        if (change instanceof RoleChange.Drop) return undecided.remove(change.role()) != null;
+        Optional<UndecidedChange> created = UndecidedChange.createdBy(change);
+        return created.isPresent() && undecided.putIfAbsent(change.role(), created.get()) == null;
+    }
+
+    private Optional<Refusal> drop(String name) {
         roles.remove(name);
         attributes.remove(name);
+        times.remove(name);
         roles.replaceAll((key, role) -> withoutMembership(role, name));
         return Optional.empty();
     }
 
     /// A revocation that a wider grant makes useless must not seem to have worked.
-    private Optional<Outcome.Refused> revoke(Role role, Grant revoked, Predicate<Grant> isRemoved) {
+    private Optional<Refusal> revoke(Role role, Grant revoked, Predicate<Grant> isRemoved) {
         List<Grant> kept =
                 role.grants().stream()
                         .filter(held ->
@@ -119,7 +134,7 @@ public final class RoleEditor {
         return put(role.withGrants(kept));
     }
 
-    private Optional<Outcome.Refused> addMembership(Role role, String other) {
+    private Optional<Refusal> addMembership(Role role, String other) {
         if (!roles.containsKey(other)) return unknown(other);
         if (Roles.withInherited(roles, other).contains(role))
             return invalid(
@@ -145,16 +160,16 @@ public final class RoleEditor {
         return Stream.concat(list.stream(), Stream.of(added)).distinct().toList();
     }
 
-    private Optional<Outcome.Refused> put(Role role) {
+    private Optional<Refusal> put(Role role) {
         roles.put(role.name(), role);
         return Optional.empty();
     }
 
-    private static Optional<Outcome.Refused> refusal(Grant grant) {
+    private static Optional<Refusal> refusal(Grant grant) {
         return grant.problem().flatMap(RoleEditor::invalid);
     }
 
-    private static Optional<Outcome.Refused> unknown(String name) {
+    private static Optional<Refusal> unknown(String name) {
         return Refusal.refused(
                 ErrorCode.UNKNOWN_ROLE,
                 "there is no user or role '"
@@ -162,7 +177,7 @@ public final class RoleEditor {
                         + "'; `capstan user list` shows the existing ones");
     }
 
-    private static Optional<Outcome.Refused> invalid(String why) {
-        return Optional.of(new Outcome.Refused(ErrorCode.MALFORMED, why));
+    private static Optional<Refusal> invalid(String why) {
+        return Optional.of(new Refusal(ErrorCode.MALFORMED, why));
     }
 }

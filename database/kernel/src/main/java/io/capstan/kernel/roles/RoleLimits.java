@@ -1,13 +1,12 @@
 package io.capstan.kernel.roles;
 
-import io.capstan.core.access.Role;
-import io.capstan.core.access.RoleTimes;
+import io.capstan.core.access.RoleHistory;
 import io.capstan.core.access.Roles;
+import io.capstan.core.compat.ReleasedRoles;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.wire.RoleCodec;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The sizes of the row with all roles. The times of grants and the records for an undo each have
@@ -21,11 +20,13 @@ public final class RoleLimits {
     /// Why the roles cannot become `after`. What shrinks them or settles a transaction only has to
     /// fit into a row.
     public static Optional<String> problem(Roles before, Roles after) {
-        int bytes = RoleCodec.encodeAll(after).length();
+        int bytes = bytes(after);
         if (bytes <= MAX_BYTES) return Optional.empty();
         boolean settles =
-                before.all().stream()
-                        .anyMatch(role -> isUndo(role) && after.find(role.name()).isEmpty());
+                !after.history()
+                        .undecided()
+                        .keySet()
+                        .containsAll(before.history().undecided().keySet());
         for (boolean withTimes : List.of(false, true)) {
             int limit = withTimes ? MAX_BYTES_WITH_TIMES : MAX_BYTES;
             if (!settles && bytes(after, withTimes) > Math.max(limit, bytes(before, withTimes)))
@@ -41,17 +42,18 @@ public final class RoleLimits {
     }
 
     private static int bytes(Roles roles, boolean withTimes) {
-        List<Role> counted = roles.all().stream().filter(role -> !isUndo(role)).toList();
-        SortedMap<String, SortedMap<String, String>> attributes = new TreeMap<>();
-        for (Role role : counted) {
-            SortedMap<String, String> own = new TreeMap<>(roles.attributes(role.name()));
-            if (!withTimes) own.keySet().removeIf(RoleTimes::isTime);
-            attributes.put(role.name(), own);
-        }
-        return RoleCodec.encodeAll(new Roles(counted, attributes)).length();
+        return bytes(
+                roles.withHistory(
+                        withTimes
+                                ? new RoleHistory(roles.history().times(), new TreeMap<>())
+                                : RoleHistory.NONE));
     }
 
-    private static boolean isUndo(Role role) {
-        return role.name().startsWith(Roles.UNDO_PREFIX);
+    /// Clients and backups get the released form, so that must fit too.
+    private static int bytes(Roles roles) {
+        int released = ReleasedRoles.encode(roles).length();
+        return roles.history().equals(RoleHistory.NONE)
+                ? released
+                : Math.max(released, RoleCodec.encodeAll(roles).length());
     }
 }

@@ -18,7 +18,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.RequestId;
@@ -28,7 +28,7 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -71,7 +71,7 @@ final class CodecCases {
                             AdminOperationCodec.MemberChangeCodec.INSTANCE),
                     new CodecCase<>(Request.class, RequestCodec.INSTANCE),
                     new CodecCase<>(RequestId.class, RequestIdCodec.INSTANCE),
-                    new CodecCase<>(Outcome.class, OutcomeCodec.INSTANCE),
+                    new CodecCase<>(NodeOutcome.class, OutcomeCodec.INSTANCE),
                     new CodecCase<>(Result.class, ResultCodec.INSTANCE),
                     new CodecCase<>(Consistency.class, ConsistencyCodec.INSTANCE),
                     new CodecCase<>(SessionToken.class, SessionTokenCodec.INSTANCE),

@@ -47,7 +47,8 @@ class GoldenFilesTest {
                 String[] parts = line.split(" ", 3);
                 Bytes bytes = Bytes.wrap(HexFormat.of().parseHex(parts[0]));
                 T value = family.codec().decode(bytes);
-                assertThat(value.getClass().getSimpleName()).isEqualTo(parts[1]);
+                assertThat(value.getClass().getSimpleName())
+                        .isEqualTo(parts[1].equals("Refused") ? "Refusal" : parts[1]);
                 assertThat(value).hasToString(parts[2]);
                 assertThat(family.codec().encode(value)).isEqualTo(bytes);
                 lines++;

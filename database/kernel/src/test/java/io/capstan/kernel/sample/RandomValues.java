@@ -66,6 +66,7 @@ public final class RandomValues {
         generators.put(double.class, Randomness::nextDouble);
         generators.put(String.class, RandomValues::text);
         generators.put(Bytes.class, RandomValues::bytes);
+        generators.put(Integer.class, r -> r.below(300));
         generators.put(Duration.class, r -> Duration.ofMillis(r.below(1_000_000_000L)));
         generators.put(HybridTime.class, r -> new HybridTime(number(r)));
         generators.put(ClientId.class, r -> new ClientId(r.nextLong()));

@@ -2,7 +2,7 @@ package io.capstan.membership.liveness;
 
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
@@ -97,7 +97,7 @@ final class RecordingOutbox<M extends Message> implements Outbox<M> {
     }
 
     @Override
-    public void reply(RequestId id, Outcome outcome) {
+    public void reply(RequestId id, NodeOutcome outcome) {
         throw unasked("reply");
     }
 

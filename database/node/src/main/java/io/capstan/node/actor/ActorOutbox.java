@@ -3,7 +3,7 @@ package io.capstan.node.actor;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
@@ -47,7 +47,7 @@ public final class ActorOutbox<M extends Message> implements Outbox<M> {
 
     public record AnswerQuery(RequestId id, Position notBefore, ReplicaEvidence evidence) {}
 
-    public record Reply(RequestId id, Outcome outcome) {}
+    public record Reply(RequestId id, NodeOutcome outcome) {}
 
     public record Fetch(long ticket, FetchRequest what) {}
 
@@ -163,7 +163,7 @@ public final class ActorOutbox<M extends Message> implements Outbox<M> {
     }
 
     @Override
-    public void reply(RequestId id, Outcome outcome) {
+    public void reply(RequestId id, NodeOutcome outcome) {
         replies.add(new Reply(id, outcome));
     }
 

@@ -6,7 +6,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
@@ -42,7 +42,7 @@ public interface HostObserver {
             Position at,
             HybridTime stamp,
             Command command,
-            Outcome outcome) {}
+            NodeOutcome outcome) {}
 
     default void eventPublished(ActorAddress actor, ActorEvent event) {}
 
@@ -85,10 +85,10 @@ public interface HostObserver {
 
     /// A client's request has its outcome. `begunNanos`: when this node accepted it, on the clock's
     /// monotonic scale.
-    default void requestAnswered(Request request, Outcome outcome, long begunNanos) {}
+    default void requestAnswered(Request request, NodeOutcome outcome, long begunNanos) {}
 
     /// The same for a read that the node's own process has made in the background.
-    default void backgroundReadAnswered(Request request, Outcome outcome, long begunNanos) {
+    default void backgroundReadAnswered(Request request, NodeOutcome outcome, long begunNanos) {
         requestAnswered(request, outcome, begunNanos);
     }
 

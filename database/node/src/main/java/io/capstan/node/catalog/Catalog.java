@@ -10,12 +10,13 @@ import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.catalog.TableFence;
+import io.capstan.core.catalog.TableRow;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.Feature;
@@ -25,7 +26,6 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.MalformedDataException;
@@ -69,6 +69,8 @@ public final class Catalog {
     private final AnsweredRows answered = new AnsweredRows();
     private final JobRows jobRows = new JobRows();
     private final TableCopies copies = new TableCopies();
+    private final SortedMap<TableId, TableProtocol> protocols = new TreeMap<>();
+    private int clusterVersion = ClusterVersion.FIRST;
 
     /// The tables that copies are filling. They have no row of their own, and no name leads to
     /// them.
@@ -120,9 +122,13 @@ public final class Catalog {
         return answered.atVersion(key, row(key));
     }
 
+    public boolean allows(Feature feature) {
+        return clusterVersion >= feature.since();
+    }
+
     /// The cluster version that all nodes may use.
     public int clusterVersion() {
-        return version(CatalogKeys.CLUSTER_VERSION);
+        return clusterVersion;
     }
 
     /// The version to which the cluster is being raised; the cluster's own if it is not.
@@ -131,7 +137,7 @@ public final class Catalog {
     }
 
     /// Why the cluster cannot use the feature yet; empty if it can. `what` names it for people.
-    public Optional<Outcome.Refused> versionRefusal(Feature feature, String what) {
+    public Optional<Refusal> versionRefusal(Feature feature, String what) {
         if (clusterVersion() >= feature.since()) return Optional.empty();
         if (version == 0 || wantedVersion() >= feature.since())
             return Refusal.refused(
@@ -217,14 +223,20 @@ public final class Catalog {
 
     /// Whether the shard's table is known, and does not have the trait.
     public boolean lacks(ShardDescriptor shard, Trait trait) {
-        TableEntry table = entryOf(shard.table());
-        return table != null && !table.policy().has(trait);
+        TableProtocol protocol = protocols.get(shard.table());
+        return protocol != null && !protocol.has(trait);
     }
 
     /// Whether the shard's table is known, and has the trait.
     public boolean has(ShardDescriptor shard, Trait trait) {
-        TableEntry table = entryOf(shard.table());
-        return table != null && table.policy().has(trait);
+        TableProtocol protocol = protocols.get(shard.table());
+        return protocol != null && protocol.has(trait);
+    }
+
+    /// For a table that has gone meanwhile, it follows from the entry.
+    public TableProtocol protocol(TableEntry table) {
+        TableProtocol known = protocols.get(table.id());
+        return known != null ? known : TableProtocol.of(table.policy());
     }
 
     /// Whether the replicas on these nodes can choose a leader and acknowledge writes.
@@ -446,7 +458,7 @@ public final class Catalog {
             }
             if (key.startsWith(TableFence.PREFIX) && !copies.put(TableFence.decode(value)))
                 return false;
-            if (CatalogKeys.isTable(key)) putTable(TableEntryCodec.INSTANCE.decode(value));
+            if (CatalogKeys.isTable(key)) putTable(TableRow.decode(value));
             if (CatalogKeys.isNode(key)) putNode(NodeEntryCodec.INSTANCE.decode(value));
             if (CatalogKeys.isJob(key)) putJob(JobEntryCodec.INSTANCE.decode(value));
             if (CatalogKeys.isRemovedNode(key)) putRemovedNode(key, value);
@@ -457,6 +469,7 @@ public final class Catalog {
         rows.put(key, copy);
         if (JobRows.includes(key)) jobRows.put(key, copy);
         updateCommitWait(key);
+        if (key.equals(CatalogKeys.CLUSTER_VERSION)) clusterVersion = version(key);
         return true;
     }
 
@@ -475,12 +488,18 @@ public final class Catalog {
     }
 
     private void putTable(TableEntry stored) {
+        putTable(TableRow.of(stored));
+    }
+
+    private void putTable(TableRow row) {
+        TableEntry stored = row.entry();
         TableEntry table =
                 stored.withCommitWait(rows.containsKey(CatalogKeys.commitWait(stored.name())));
         TableEntry former = tables.get(table.name());
         if (former != null && !former.id().equals(table.id())) removeTable(table.name());
         tables.put(table.name(), table);
         tablesById.put(table.id(), table);
+        protocols.put(table.id(), row.protocol());
         putGuarantees(table);
     }
 
@@ -488,6 +507,7 @@ public final class Catalog {
         for (TableId id : hidden.keySet())
             if (!tablesById.containsKey(id)) {
                 guarantees.remove(id);
+                protocols.remove(id);
                 if (copies.into(id).filter(TableCopy::isRunning).isEmpty())
                     shardIds.tableRemoved(id);
             }
@@ -495,6 +515,7 @@ public final class Catalog {
         for (TableCopy copy : copies.running()) {
             hidden.put(copy.target().id(), copy.target());
             putGuarantees(copy.target());
+            protocols.putIfAbsent(copy.target().id(), TableProtocol.of(copy.target().policy()));
         }
     }
 
@@ -550,6 +571,7 @@ public final class Catalog {
         if (JobRows.includes(key)) jobRows.remove(key);
         boolean existed = rows.remove(key) != null;
         updateCommitWait(key);
+        if (key.equals(CatalogKeys.CLUSTER_VERSION)) clusterVersion = version(key);
         return existed;
     }
 
@@ -558,6 +580,7 @@ public final class Catalog {
         if (gone == null) return;
         tablesById.remove(gone.id());
         guarantees.remove(gone.id());
+        if (!hidden.containsKey(gone.id())) protocols.remove(gone.id());
         shardIds.tableRemoved(gone.id());
         // A renamed table lives on under its other row.
         tables.values().stream()

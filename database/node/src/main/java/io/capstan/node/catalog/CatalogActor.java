@@ -1,7 +1,7 @@
 package io.capstan.node.catalog;
 
 import io.capstan.core.id.RequestId;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.kernel.actor.Actor;
 import io.capstan.kernel.actor.ActorInput;
@@ -17,7 +17,7 @@ public interface CatalogActor extends Actor<NoMessage> {
             case ActorInput.TimerFired<NoMessage> ignored -> timerFired(now, out);
             case ActorInput.RequestReceived<NoMessage>(Request request) ->
                     requested(now, request, out);
-            case ActorInput.CallAnswered<NoMessage>(RequestId call, Outcome outcome) ->
+            case ActorInput.CallAnswered<NoMessage>(RequestId call, NodeOutcome outcome) ->
                     answered(now, call, outcome, out);
             case ActorInput.MessageReceived<NoMessage> ignored -> {}
             case ActorInput.RecordsDurable<NoMessage> ignored -> {}
@@ -37,5 +37,5 @@ public interface CatalogActor extends Actor<NoMessage> {
     default void requested(CurrentTime now, Request request, Outbox<NoMessage> out) {}
 
     /// A call has been answered.
-    void answered(CurrentTime now, RequestId call, Outcome outcome, Outbox<NoMessage> out);
+    void answered(CurrentTime now, RequestId call, NodeOutcome outcome, Outbox<NoMessage> out);
 }

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -61,7 +62,7 @@ public final class CatalogChangeReads {
     }
 
     /// The replica's answer, with the changes if the request asked for them.
-    public Outcome completed(RequestId id, Outcome outcome) {
+    public NodeOutcome completed(RequestId id, NodeOutcome outcome) {
         Bytes key = waiting.isEmpty() ? null : waiting.remove(id);
         if (key == null || !(outcome instanceof Outcome.Done done)) return outcome;
         // Entries after the catalog's version, up to the replica's position, have changed no row.

@@ -7,6 +7,7 @@ import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -27,7 +28,7 @@ import java.util.function.Predicate;
 public record CatalogCopyReads(Catalog catalog, Predicate<NodeId> alive) {
 
     /// Empty if the request must go to a replica.
-    public Optional<Outcome> answer(Request request) {
+    public Optional<NodeOutcome> answer(Request request) {
         if (!request.table().equals(TableId.SYSTEM)
                 || !(request.level() instanceof Consistency.Eventual)
                 || (!readsFences(request)
@@ -73,7 +74,7 @@ public record CatalogCopyReads(Catalog catalog, Predicate<NodeId> alive) {
         return new Row(key, catalog.row(key).orElseThrow(), HybridTime.ZERO);
     }
 
-    private Optional<Outcome> done(Result rows) {
+    private Optional<NodeOutcome> done(Result rows) {
         ReadPosition position = ReadPosition.atIndex(catalog.version(), HybridTime.ZERO);
         return Optional.of(new Outcome.Done(rows, ShardId.SYSTEM, position, HybridTime.ZERO));
     }

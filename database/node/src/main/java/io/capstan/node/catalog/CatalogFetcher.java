@@ -3,6 +3,7 @@ package io.capstan.node.catalog;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -141,7 +142,8 @@ public final class CatalogFetcher implements CatalogActor {
     }
 
     @Override
-    public void answered(CurrentTime now, RequestId call, Outcome outcome, Outbox<NoMessage> out) {
+    public void answered(
+            CurrentTime now, RequestId call, NodeOutcome outcome, Outbox<NoMessage> out) {
         if (!call.equals(pendingCall)) return;
         calls.answered(call);
         pendingCall = null;

@@ -14,6 +14,7 @@ import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -292,7 +293,8 @@ public final class CatalogPublisher implements CatalogActor {
 
     /// The answer may show a newer row than the local catalog.
     @Override
-    public void answered(CurrentTime now, RequestId call, Outcome outcome, Outbox<NoMessage> out) {
+    public void answered(
+            CurrentTime now, RequestId call, NodeOutcome outcome, Outbox<NoMessage> out) {
         RowChange change = pending.remove(call);
         calls.answered(call);
         if (change == null || !(outcome instanceof Outcome.Done done)) return;

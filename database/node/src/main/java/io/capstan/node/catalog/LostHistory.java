@@ -9,7 +9,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.HybridTime;
@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 public record LostHistory(Catalog catalog) {
     public static final Bytes PREFIX = Bytes.utf8("recovered/");
 
-    private static final Outcome.Refused REFUSAL =
-            new Outcome.Refused(
+    private static final Refusal REFUSAL =
+            new Refusal(
                     ErrorCode.HISTORY_LOST,
                     "the session has seen writes that were lost when the cluster was recovered; start a new session");
 
@@ -46,7 +46,7 @@ public record LostHistory(Catalog catalog) {
     }
 
     /// Why the table cannot serve the session, as far as the catalog knows.
-    public Optional<Outcome.Refused> refusal(TableId table, SessionToken token) {
+    public Optional<Refusal> refusal(TableId table, SessionToken token) {
         HybridTime recovered = recoveredAt();
         for (Map.Entry<ShardId, ReadPosition> each : token.positions().entrySet())
             if (recovered.isAfter(each.getValue().time())
@@ -88,7 +88,7 @@ public record LostHistory(Catalog catalog) {
 
     /// The same for a replica of a quorum table, which would otherwise excuse the writes of removed
     /// replicas. Until it is complete, another replica may still hold them.
-    public Optional<Outcome.Refused> refusal(
+    public Optional<Refusal> refusal(
             ShardId shard,
             SessionToken token,
             Predicate<Dot> isHeld,
@@ -105,7 +105,7 @@ public record LostHistory(Catalog catalog) {
                 .map(_ ->
                         completeUntil.get().isAfter(recoveredAt())
                                 ? REFUSAL
-                                : new Outcome.Refused(
+                                : new Refusal(
                                         ErrorCode.LEVEL_UNPROVEN,
                                         "a replica lacks writes that the session saw before the cluster was recovered; retry, or start a new session"));
     }

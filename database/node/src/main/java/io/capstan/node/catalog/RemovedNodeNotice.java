@@ -2,7 +2,7 @@ package io.capstan.node.catalog;
 
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.kernel.port.Disk;
 import io.capstan.node.identity.Identity;
 import java.util.Optional;
@@ -19,8 +19,8 @@ public final class RemovedNodeNotice {
                 + " machine again, start a node with an empty data folder and a new name. Nodes are removed by capstan node remove or replace, and by capstan recover if they were lost";
     }
 
-    public static Outcome.Refused refusal(String name) {
-        return new Outcome.Refused(
+    public static Refusal refusal(String name) {
+        return new Refusal(
                 ErrorCode.NODE_REMOVED,
                 "node " + name + " was removed from the cluster; connect to another node");
     }

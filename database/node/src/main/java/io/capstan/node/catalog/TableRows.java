@@ -3,6 +3,7 @@ package io.capstan.node.catalog;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.compat.ReleasedCatalogRows;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
@@ -20,6 +21,13 @@ public final class TableRows {
 
     private TableRows() {}
 
+    /// Writes the row under the table's name.
+    public static Mutation put(Catalog catalog, TableEntry table) {
+        return new Mutation.Put(
+                CatalogKeys.table(table.name()),
+                ReleasedCatalogRows.toStore(table, catalog::clusterVersion));
+    }
+
     /// Deletes them all, with the shards. The rows under its name, and those of its copies, stay.
     public static List<Mutation> removal(Catalog catalog, TableId table) {
         List<Bytes> keys = new ArrayList<>();
@@ -35,7 +43,8 @@ public final class TableRows {
 
     /// A split that this node has not seen would leave the row of its right half behind.
     public static List<Condition> sameShards(Catalog catalog, TableEntry table) {
-        return catalog.wantedVersion() >= Feature.SPLITS.since() && table.policy().has(Trait.SPLITS)
+        return catalog.wantedVersion() >= Feature.SPLITS.since()
+                        && catalog.protocol(table).has(Trait.SPLITS)
                 ? List.of(BoundsRows.sameShards(catalog, table.id()))
                 : List.of();
     }

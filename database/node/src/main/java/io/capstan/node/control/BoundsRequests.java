@@ -19,7 +19,7 @@ import io.capstan.core.request.AdminOperation.SplitShard;
 import io.capstan.core.request.AdminOperation.SplitTable;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
@@ -36,14 +36,14 @@ import java.util.Optional;
 /// again while its job runs gets that job.
 record BoundsRequests(Catalog catalog, CurrentTime now) {
     /// The refusals that do not depend on the present bounds.
-    static Optional<Outcome.Refused> refusal(Catalog catalog, BoundsRequest request) {
+    static Optional<Refusal> refusal(Catalog catalog, BoundsRequest request) {
         if (request.table().equals(TableId.SYSTEM))
             return refused(ErrorCode.SYSTEM_TABLE, "the system table is always one shard");
         return catalog.versionRefusal(Feature.SPLITS, "splitting or merging shards")
                 .or(() -> tableRefusal(catalog, request));
     }
 
-    private static Optional<Outcome.Refused> tableRefusal(Catalog catalog, BoundsRequest request) {
+    private static Optional<Refusal> tableRefusal(Catalog catalog, BoundsRequest request) {
         TableEntry table = catalog.table(request.table()).orElse(null);
         if (table == null || !catalog.hasAllShards(table.id()))
             return refused(
@@ -51,7 +51,7 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
                     "this node's catalog lacks table "
                             + request.table()
                             + " or one of its shards; unless it was dropped, try again soon");
-        if (!table.policy().has(Trait.SPLITS))
+        if (!catalog.protocol(table).has(Trait.SPLITS))
             return refused(
                     ErrorCode.IMPOSSIBLE_POLICY,
                     "table '"
@@ -62,7 +62,7 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
                             + " merge; create a table with other shards and copy the rows");
         if (request instanceof SplitTable split && split.key().isEmpty())
             return refused(ErrorCode.MALFORMED, "the key is empty; it needs at least one byte");
-        return GatewayTables.whyOneShard(table.name(), table.policy().keepsPrefixes())
+        return GatewayTables.whyOneShard(table.name(), catalog.protocol(table).keepsPrefixes())
                 .filter(_ -> !(request instanceof MergeShards))
                 .flatMap(why -> refused(ErrorCode.IMPOSSIBLE_POLICY, why));
     }
@@ -127,7 +127,7 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
                         .filter(other -> other.kind().equals(job.kind()) && !other.isUndoing())
                         .filter(other -> job.data().isEmpty() || other.data().equals(job.data()));
         if (same.isPresent()) return answer(same.get());
-        Optional<Outcome.Refused> refusal = Jobs.refusal(catalog, job);
+        Optional<Refusal> refusal = Jobs.refusal(catalog, job);
         return refusal.isEmpty()
                 ? JobStart.of(catalog, now, List.of(job))
                 : refuse(job.shards(), refusal);
@@ -157,7 +157,7 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
         return refuse(List.of(shard), refused(ErrorCode.ALTER_REFUSED, why));
     }
 
-    private ClusterOperation refuse(List<ShardId> shards, Optional<Outcome.Refused> refusal) {
+    private ClusterOperation refuse(List<ShardId> shards, Optional<Refusal> refusal) {
         return new JobChange(Bytes.EMPTY, Bytes.EMPTY, unchanged(shards), List.of(), refusal);
     }
 

@@ -3,7 +3,7 @@ package io.capstan.node.control;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,7 +31,7 @@ sealed interface ClusterOperation
 
     /// Why the operation is no longer possible now that the row of `changed` is `actual`; empty if
     /// it only has to be worked out again.
-    Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual);
+    Optional<Refusal> refusalAfterChange(Bytes changed, Optional<Bytes> actual);
 
     /// Whether its answer has an id that a second run would choose anew.
     default boolean takesNewId() {
@@ -41,7 +41,7 @@ sealed interface ClusterOperation
     }
 
     /// The answer instead of the row, once the conditions have held.
-    default Optional<Outcome.Refused> refusalIfUnchanged() {
+    default Optional<Refusal> refusalIfUnchanged() {
         return Optional.empty();
     }
 }

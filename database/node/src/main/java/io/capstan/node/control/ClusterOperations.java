@@ -23,7 +23,9 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
@@ -95,7 +97,7 @@ public final class ClusterOperations implements CatalogActor {
     private final MemoryCapacity memory;
     private final Supplier<AccessKeySealing> sealing;
     private final SortedMap<RequestId, PendingOperation> pending = new TreeMap<>();
-    private final Map<RequestId, Outcome> completed = new LinkedHashMap<>();
+    private final Map<RequestId, NodeOutcome> completed = new LinkedHashMap<>();
 
     /// `liveness`: this node's view of the others. `defaultLevel`: the default level of tables
     /// created without one, if the cluster has chosen one.
@@ -122,7 +124,7 @@ public final class ClusterOperations implements CatalogActor {
     public void requested(CurrentTime now, Request request, Outbox<NoMessage> out) {
         if (!(request.operation() instanceof AdminOperation.ClusterAdminOperation requested))
             return;
-        Outcome known = completed.get(request.id());
+        NodeOutcome known = completed.get(request.id());
         if (known != null) out.reply(request.id(), known);
         else start(now, request.tag(), requested, 1, out);
     }
@@ -134,7 +136,7 @@ public final class ClusterOperations implements CatalogActor {
             int tries,
             Outbox<NoMessage> out) {
         var applied = new AppliedRequest(catalog, tag);
-        Optional<Outcome> answer =
+        Optional<NodeOutcome> answer =
                 isDrop(requested) && applied.isNoted()
                         ? Optional.of(doneAlready(List.of()))
                         : immediateAnswer(requested, tries, applied.hasRoom(now.hybrid()));
@@ -182,7 +184,7 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.ChangeRoles roles ->
                             RoleUpdate.of(catalog, roles.changes(), sealing.get(), now.hybrid());
                 };
-        Optional<Outcome.Refused> tooLarge = memory.refusal(requested, operation);
+        Optional<Refusal> tooLarge = memory.refusal(requested, operation);
         if (tooLarge.isPresent()) {
             finish(tag.id(), tooLarge.get(), out);
             return;
@@ -250,10 +252,10 @@ public final class ClusterOperations implements CatalogActor {
     }
 
     /// The answer that needs no change; empty if there is something to do.
-    private Optional<Outcome> immediateAnswer(
+    private Optional<NodeOutcome> immediateAnswer(
             AdminOperation.ClusterAdminOperation requested, int tries, boolean canBeNoted) {
         if (catalog.version() == 0) return Optional.of(catalogNotLoaded());
-        Optional<? extends Outcome> atOnce =
+        Optional<? extends NodeOutcome> atOnce =
                 switch (requested) {
                     case AdminOperation.CreateTable create -> creationRefusal(create);
                     case AdminOperation.CreatePlacedTable create -> creationRefusal(create);
@@ -305,7 +307,7 @@ public final class ClusterOperations implements CatalogActor {
                 && calls.hasRoom()
                 && tries <= MAX_ATTEMPTS) return Optional.empty();
         return Optional.of(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.OVERLOADED,
                         "too many cluster operations are running; try again later"));
     }
@@ -332,7 +334,7 @@ public final class ClusterOperations implements CatalogActor {
                 nodesForNewTable(policy.replicas(), placement));
     }
 
-    private Optional<Outcome.Refused> creationRefusal(AdminOperation.CreatePlacedTable create) {
+    private Optional<Refusal> creationRefusal(AdminOperation.CreatePlacedTable create) {
         var declarations = new Declarations(catalog);
         AdminOperation.CreateTable table = declarations.fitted(create);
         return declarations
@@ -346,13 +348,13 @@ public final class ClusterOperations implements CatalogActor {
                                         declarations.placement(create.options())));
     }
 
-    private Optional<Outcome.Refused> creationRefusal(AdminOperation.CreateTable create) {
+    private Optional<Refusal> creationRefusal(AdminOperation.CreateTable create) {
         return TableCreation.refusal(catalog, create, NodeStates.takers(catalog).size())
                 .or(() -> new Placements(catalog).localQuorumRefusal(create.policy()));
     }
 
     /// If the same job is running already, it is the answer.
-    private Optional<? extends Outcome> jobAnswer(Work work) {
+    private Optional<? extends NodeOutcome> jobAnswer(Work work) {
         Optional<JobEntry> same = JobCreation.running(catalog, work);
         if (same.isEmpty()) return JobCreation.refusal(catalog, work, alive);
         if (!same.get().nodeLost() && !alive.test(work.node())) return Optional.empty();
@@ -361,7 +363,7 @@ public final class ClusterOperations implements CatalogActor {
         return Optional.of(doneAlready(List.of(row)));
     }
 
-    private Outcome doneAlready(List<Row> rows) {
+    private NodeOutcome doneAlready(List<Row> rows) {
         return new Outcome.Done(
                 new Result.Rows(rows, Bytes.EMPTY),
                 ShardId.SYSTEM,
@@ -390,7 +392,8 @@ public final class ClusterOperations implements CatalogActor {
     }
 
     @Override
-    public void answered(CurrentTime now, RequestId call, Outcome outcome, Outbox<NoMessage> out) {
+    public void answered(
+            CurrentTime now, RequestId call, NodeOutcome outcome, Outbox<NoMessage> out) {
         PendingOperation entry = pending.remove(call);
         calls.answered(call);
         if (entry == null) {
@@ -417,8 +420,8 @@ public final class ClusterOperations implements CatalogActor {
         return mutation instanceof Mutation.Put put ? Optional.of(put.value()) : Optional.empty();
     }
 
-    private static Outcome.Refused catalogNotLoaded() {
-        return new Outcome.Refused(
+    private static Refusal catalogNotLoaded() {
+        return new Refusal(
                 ErrorCode.NO_LEADER, "this node has not read the catalog yet; try again soon");
     }
 
@@ -432,7 +435,7 @@ public final class ClusterOperations implements CatalogActor {
             Outbox<NoMessage> out) {
         Optional<Bytes> actual = failed.actual().stream().map(Row::value).findFirst();
         catalog.updateFromAnswer(failed.key(), actual, at);
-        Optional<Outcome.Refused> refused =
+        Optional<Refusal> refused =
                 failed.key().equals(CatalogKeys.CLUSTER_VERSION)
                         ? Optional.of(catalogNotLoaded())
                         : entry.operation.refusalAfterChange(failed.key(), actual);
@@ -440,7 +443,7 @@ public final class ClusterOperations implements CatalogActor {
         else start(now, entry.tag, entry.requested, entry.attempts + 1, out);
     }
 
-    private static Outcome success(ClusterOperation operation, Outcome.Done done) {
+    private static NodeOutcome success(ClusterOperation operation, Outcome.Done done) {
         if (operation.refusalIfUnchanged().isPresent()) return operation.refusalIfUnchanged().get();
         Row row = new Row(operation.key(), operation.value(), done.stamp());
         return new Outcome.Done(
@@ -452,10 +455,10 @@ public final class ClusterOperations implements CatalogActor {
 
     /// Keeps outcomes that will never change, so that a late copy of a refused request is not
     /// carried out after all.
-    private void finish(RequestId id, Outcome outcome, Outbox<NoMessage> out) {
+    private void finish(RequestId id, NodeOutcome outcome, Outbox<NoMessage> out) {
         boolean settled =
                 outcome instanceof Outcome.Done
-                        || (outcome instanceof Outcome.Refused refused
+                        || (outcome instanceof Refusal refused
                                 && refused.code().retry() != ErrorCode.Retry.SAFE);
         if (settled) completed.put(id, outcome);
         if (completed.size() > MAX_COMPLETED)

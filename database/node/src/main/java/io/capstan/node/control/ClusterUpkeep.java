@@ -2,6 +2,7 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.compat.ReleasedRoles;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
@@ -51,7 +52,12 @@ final class ClusterUpkeep {
     boolean hasWork() {
         return !catalog.runningPolicyChanges().isEmpty()
                 || catalog.wantedVersion() > catalog.clusterVersion()
+                || upgradedRoles().isPresent()
                 || !lackingSpares().isEmpty();
+    }
+
+    private Optional<Bytes> upgradedRoles() {
+        return ReleasedRoles.upgraded(catalog.row(CatalogKeys.ROLES), catalog::allows);
     }
 
     /// It runs after every change of the catalog, so it looks only at tables with spares.
@@ -88,6 +94,7 @@ final class ClusterUpkeep {
         reconciler.advance(turn);
         addSpares(turn);
         raiseVersion(turn);
+        upgradedRoles().ifPresent(row -> write(turn, new Mutation.Put(CatalogKeys.ROLES, row)));
     }
 
     /// No job starts on a table that is being altered; those that had started end first.

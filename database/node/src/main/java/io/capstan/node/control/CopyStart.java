@@ -19,7 +19,6 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.time.CurrentTime;
@@ -88,7 +87,7 @@ record CopyStart(
                     "table '"
                             + table.name()
                             + "' was altered meanwhile; check its policy, then try again");
-        Optional<Outcome.Refused> refusal = refusal(table, policy);
+        Optional<Refusal> refusal = refusal(table, policy);
         if (refusal.isEmpty()) return start(table, policy, read);
 
         return refuse(read, refusal.get().code(), refusal.get().message());
@@ -117,8 +116,8 @@ record CopyStart(
                 copy.isRunning() ? copy.busyReason() : copy.replacedRefusal().message());
     }
 
-    private Optional<Outcome.Refused> refusal(TableEntry table, TablePolicy policy) {
-        Optional<Outcome.Refused> ofTable =
+    private Optional<Refusal> refusal(TableEntry table, TablePolicy policy) {
+        Optional<Refusal> ofTable =
                 CopyableTables.refusal(table, Directory.in(catalog.rows(), table.id()).isPresent());
         if (ofTable.isPresent()) return ofTable;
         if (!catalog.hasAllShards(table.id()))
@@ -126,7 +125,7 @@ record CopyStart(
                     ErrorCode.NO_LEADER,
                     "this node does not know all shards of '" + table.name() + "'; try again soon");
         return busyReason(table)
-                .map(why -> new Outcome.Refused(ErrorCode.ALTER_REFUSED, why))
+                .map(why -> new Refusal(ErrorCode.ALTER_REFUSED, why))
                 .or(() ->
                         TableCreation.nodeCountRefusal(
                                 policy,
@@ -216,7 +215,7 @@ record CopyStart(
                 Bytes.EMPTY,
                 unchanged(read),
                 List.of(),
-                Optional.of(new Outcome.Refused(code, why)));
+                Optional.of(new Refusal(code, why)));
     }
 
     private List<Condition> unchanged(List<Bytes> keys) {

@@ -15,7 +15,6 @@ import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
@@ -35,7 +34,7 @@ record Declarations(Catalog catalog) {
     }
 
     /// Why a request cannot have these options.
-    Optional<Outcome.Refused> refusal(Map<String, String> options) {
+    Optional<Refusal> refusal(Map<String, String> options) {
         if (!options.containsKey(DeclaredReplicas.OPTION)) return Optional.empty();
         if (in(options).isPresent())
             return catalog.versionRefusal(Feature.DECLARED_REPLICAS, "declaring replicas");
@@ -44,7 +43,7 @@ record Declarations(Catalog catalog) {
                 DeclaredReplicas.OPTION + " must be a number, or counts such as eu:3,us:1");
     }
 
-    Optional<Outcome.Refused> refusal(AdminOperation.PlaceTable request) {
+    Optional<Refusal> refusal(AdminOperation.PlaceTable request) {
         if (in(request.options()).isEmpty() || request.options().size() == 1)
             return refusal(request.options());
         return Refusal.refused(
@@ -94,12 +93,12 @@ record Declarations(Catalog catalog) {
     }
 
     /// Why somebody cannot choose the number of replicas in this policy for the table.
-    Optional<Outcome.Refused> refusalToAlter(TableEntry table, TablePolicy to) {
+    Optional<Refusal> refusalToAlter(TableEntry table, TablePolicy to) {
         return DeclaredReplicas.in(catalog.rows(), table.id())
                 .filter(declared ->
                         !declared.byRegion().isEmpty() && afterChoice(table, to).isEmpty())
                 .map(declared ->
-                        new Outcome.Refused(
+                        new Refusal(
                                 ErrorCode.ALTER_REFUSED,
                                 "table '"
                                         + table.name()

@@ -16,7 +16,7 @@ import io.capstan.core.request.AdminOperation.MovePartition;
 import io.capstan.core.request.AdminOperation.ResetPartition;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.PartitionFormat;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.Partitioning;
@@ -30,7 +30,7 @@ import java.util.Optional;
 /// Works out the change of the system table for a request about a table's directory. A request that
 /// arrives again while its job runs gets that job.
 record DirectoryRequests(Catalog catalog, CurrentTime now) {
-    static Optional<Outcome.Refused> refusal(Catalog catalog, CreateDirectoryTable create) {
+    static Optional<Refusal> refusal(Catalog catalog, CreateDirectoryTable create) {
         return versionRefusal(catalog)
                 .or(() ->
                         TableCreation.policyOf(create.placed().table())
@@ -40,7 +40,7 @@ record DirectoryRequests(Catalog catalog, CurrentTime now) {
     }
 
     /// The refusals that do not depend on the present directory.
-    static Optional<Outcome.Refused> refusal(Catalog catalog, DirectoryChange change) {
+    static Optional<Refusal> refusal(Catalog catalog, DirectoryChange change) {
         if (change.table().equals(TableId.SYSTEM))
             return refused(ErrorCode.SYSTEM_TABLE, "the system table has no directory");
         if (catalog.table(change.table()).isEmpty() || !catalog.hasAllShards(change.table()))
@@ -52,11 +52,11 @@ record DirectoryRequests(Catalog catalog, CurrentTime now) {
         return versionRefusal(catalog);
     }
 
-    private static Optional<Outcome.Refused> versionRefusal(Catalog catalog) {
+    private static Optional<Refusal> versionRefusal(Catalog catalog) {
         return catalog.versionRefusal(Feature.DIRECTORIES, "partitioning=directory");
     }
 
-    private static Optional<Outcome.Refused> refusal(TablePolicy policy, PartitionLayout layout) {
+    private static Optional<Refusal> refusal(TablePolicy policy, PartitionLayout layout) {
         if (!policy.has(Trait.SPLITS)
                 || policy.partitioning() != Partitioning.RANGE
                 || policy.keepsPrefixes())

@@ -8,8 +8,10 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
@@ -94,7 +96,7 @@ final class DropPreparation {
 
     static boolean isNeeded(Catalog catalog, TableEntry table) {
         return catalog.clusterVersion() >= Feature.PREPARED_DROPS.since()
-                && table.policy().has(Trait.TRANSACTIONS)
+                && catalog.protocol(table).has(Trait.TRANSACTIONS)
                 && otherTables(catalog, table).findAny().isPresent();
     }
 
@@ -103,7 +105,7 @@ final class DropPreparation {
                 .filter(other ->
                         !other.id().equals(table.id())
                                 && !other.id().equals(TableId.SYSTEM)
-                                && other.policy().has(Trait.TRANSACTIONS));
+                                && catalog.protocol(other).has(Trait.TRANSACTIONS));
     }
 
     /// The operator has declared so many of its nodes lost that its decisions are lost too.
@@ -155,7 +157,7 @@ final class DropPreparation {
         return shard.table().equals(table.id());
     }
 
-    void answered(RequestId call, Outcome outcome, HybridTime now) {
+    void answered(RequestId call, NodeOutcome outcome, HybridTime now) {
         ShardDescriptor shard = asked.remove(call);
         if (shard == null) return;
         Result result = outcome instanceof Outcome.Done done ? done.result() : null;
@@ -191,8 +193,8 @@ final class DropPreparation {
         return now.isAfter(start.plusMillis(MAX_WAIT_MILLIS));
     }
 
-    Outcome.Refused refusal() {
-        return new Outcome.Refused(
+    Refusal refusal() {
+        return new Refusal(
                 ErrorCode.NO_QUORUM,
                 "table '"
                         + table.name()

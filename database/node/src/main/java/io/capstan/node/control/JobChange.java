@@ -3,7 +3,7 @@ package io.capstan.node.control;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,10 +14,10 @@ record JobChange(
         Bytes value,
         List<Condition> conditions,
         List<Mutation> mutations,
-        Optional<Outcome.Refused> refusalIfUnchanged)
+        Optional<Refusal> refusalIfUnchanged)
         implements ClusterOperation {
     @Override
-    public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
+    public Optional<Refusal> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
         return Optional.empty();
     }
 }

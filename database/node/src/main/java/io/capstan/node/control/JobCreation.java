@@ -14,7 +14,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
@@ -41,7 +41,7 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
     }
 
     /// Why the job cannot start, as far as this node knows; empty if it can.
-    static Optional<Outcome.Refused> refusal(Catalog catalog, Work work, Predicate<NodeId> alive) {
+    static Optional<Refusal> refusal(Catalog catalog, Work work, Predicate<NodeId> alive) {
         return unknown(catalog, work.node())
                 .or(() -> conflictingJob(catalog, work, alive))
                 .or(() ->
@@ -53,7 +53,7 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
                 .or(() -> new Placements(catalog).refusalToEmpty(work.node(), alive));
     }
 
-    private static Optional<Outcome.Refused> unknown(Catalog catalog, NodeId node) {
+    private static Optional<Refusal> unknown(Catalog catalog, NodeId node) {
         if (catalog.isRemoved(node))
             return refused(
                     ErrorCode.UNKNOWN_NODE,
@@ -68,7 +68,7 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
                         + "; if it has just joined, try again soon");
     }
 
-    private static Optional<Outcome.Refused> conflictingJob(
+    private static Optional<Refusal> conflictingJob(
             Catalog catalog, Work work, Predicate<NodeId> alive) {
         for (JobEntry job : catalog.jobs()) {
             if (!job.isRunning() || isReplacedBy(job, work, alive)) continue;
@@ -97,9 +97,9 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
                 && job.work().target().filter(target -> !alive.test(target)).isPresent();
     }
 
-    private static Optional<Outcome.Refused> unsuitable(
+    private static Optional<Refusal> unsuitable(
             Catalog catalog, NodeId node, NodeId replacement, Predicate<NodeId> alive) {
-        Optional<Outcome.Refused> unknown = unknown(catalog, replacement);
+        Optional<Refusal> unknown = unknown(catalog, replacement);
         if (unknown.isPresent()) return unknown;
         String name = catalog.nameOf(replacement);
         if (node.equals(replacement))
@@ -142,12 +142,12 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
                 && !SystemGroup.needsSuccessor(catalog, leaving);
     }
 
-    private static Optional<Outcome.Refused> unsuitable(String why) {
+    private static Optional<Refusal> unsuitable(String why) {
         return refused(ErrorCode.NODE_UNFIT, why);
     }
 
     /// Another node must be able to take every replica of this one.
-    private static Optional<Outcome.Refused> withoutPlacement(
+    private static Optional<Refusal> withoutPlacement(
             Catalog catalog, NodeId node, Predicate<NodeId> alive) {
         List<NodeId> places = ReplicaPlacement.candidates(catalog, alive, node);
         String name = catalog.nameOf(node);
@@ -255,11 +255,11 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
     }
 
     @Override
-    public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
+    public Optional<Refusal> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
         return Optional.empty();
     }
 
-    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
+    private static Optional<Refusal> refused(ErrorCode code, String message) {
+        return Optional.of(new Refusal(code, message));
     }
 }

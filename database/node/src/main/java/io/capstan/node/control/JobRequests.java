@@ -25,7 +25,7 @@ import io.capstan.core.request.AdminOperation.UndrainNode;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
@@ -181,7 +181,7 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
                 shard,
                 to,
                 MoveJob.of(catalog, shard, from, to, false),
-                obstacle.map(why -> new Outcome.Refused(ErrorCode.MEMBER_CHANGE_REFUSED, why)));
+                obstacle.map(why -> new Refusal(ErrorCode.MEMBER_CHANGE_REFUSED, why)));
     }
 
     private ClusterOperation moveLeader(ShardDescriptor shard, NodeId to) {
@@ -190,17 +190,17 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
                 to,
                 LeaderJob.of(catalog, shard, to, false),
                 LeaderJob.obstacle(catalog, shard, to, alive)
-                        .map(why -> new Outcome.Refused(ErrorCode.TRANSFER_REFUSED, why)));
+                        .map(why -> new Refusal(ErrorCode.TRANSFER_REFUSED, why)));
     }
 
     private ClusterOperation start(
-            ShardDescriptor shard, NodeId to, NewJob job, Optional<Outcome.Refused> unfit) {
+            ShardDescriptor shard, NodeId to, NewJob job, Optional<Refusal> unfit) {
         Optional<Job> same =
                 Jobs.on(catalog, shard.shard())
                         .filter(other ->
                                 other.kind().equals(job.kind()) && other.data().equals(job.data()));
         if (same.isPresent()) return answer(same.get(), List.of());
-        Optional<Outcome.Refused> refusal = Jobs.refusal(catalog, job).or(() -> unfit);
+        Optional<Refusal> refusal = Jobs.refusal(catalog, job).or(() -> unfit);
         if (refusal.isEmpty()) return JobStart.of(catalog, now, List.of(job));
         return refuse(
                 List.of(
@@ -240,7 +240,7 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
                         .or(() ->
                                 new Placements(catalog)
                                         .refusalToEmpty(node, alive)
-                                        .map(Outcome.Refused::message));
+                                        .map(Refusal::message));
         if (obstacle.isPresent()) return refuse(read, ErrorCode.NOT_ENOUGH_NODES, obstacle.get());
         return JobStart.of(catalog, now, List.of(DrainJob.of(catalog, node, false)));
     }
@@ -260,7 +260,7 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
         for (var entry : values.entrySet()) {
             RateLimit limit = RateLimit.parse(entry.getKey(), entry.getValue()).orElse(null);
             if (limit != null) {
-                Outcome.Refused unfit = RateLimitCheck.refusal(catalog, limit).orElse(null);
+                Refusal unfit = RateLimitCheck.refusal(catalog, limit).orElse(null);
                 List<Bytes> read = List.of(CatalogKeys.table(limit.table()), CatalogKeys.ROLES);
                 if (unfit != null) return refuse(read, unfit.code(), unfit.message());
                 mutations.add(limit.mutation());
@@ -309,7 +309,7 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
                 Bytes.EMPTY,
                 unchanged(read),
                 List.of(),
-                Optional.of(new Outcome.Refused(code, why)));
+                Optional.of(new Refusal(code, why)));
     }
 
     private List<Condition> unchanged(List<Bytes> keys) {

@@ -4,6 +4,7 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.kernel.actor.Outbox;
@@ -165,7 +166,8 @@ public final class JobRunner implements CatalogActor {
     }
 
     @Override
-    public void answered(CurrentTime now, RequestId call, Outcome outcome, Outbox<NoMessage> out) {
+    public void answered(
+            CurrentTime now, RequestId call, NodeOutcome outcome, Outbox<NoMessage> out) {
         if (inCopiers(() -> copies.answered(now, call, outcome)).orElse(true)) {
             out.schedule(ADVANCE, Duration.ZERO);
             return;

@@ -8,7 +8,7 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
@@ -37,7 +37,7 @@ public record JobStart(Job first, List<Condition> conditions, List<Mutation> mut
     static final int MAX_AT_ONCE = 16;
 
     /// Why the job cannot start, as far as this node knows; empty if it can.
-    public static Optional<Outcome.Refused> refusal(Catalog catalog, NewJob job) {
+    public static Optional<Refusal> refusal(Catalog catalog, NewJob job) {
         return Jobs.refusal(catalog, job);
     }
 
@@ -119,7 +119,7 @@ public record JobStart(Job first, List<Condition> conditions, List<Mutation> mut
     }
 
     @Override
-    public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
+    public Optional<Refusal> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
         return Optional.empty();
     }
 }

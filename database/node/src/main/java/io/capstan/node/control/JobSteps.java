@@ -9,6 +9,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
@@ -45,7 +46,7 @@ final class JobSteps {
     private record PendingCall(long job, ShardId shard) {}
 
     /// `failures`: how many calls in a row have failed, including this one.
-    private record Answer(ShardId shard, Outcome outcome, int failures, long atNanos) {}
+    private record Answer(ShardId shard, NodeOutcome outcome, int failures, long atNanos) {}
 
     private final Catalog catalog;
     private final SystemTableRequests calls;
@@ -192,7 +193,7 @@ final class JobSteps {
     }
 
     /// Returns whether the call was a job's step.
-    boolean answered(CurrentTime now, RequestId id, Outcome outcome) {
+    boolean answered(CurrentTime now, RequestId id, NodeOutcome outcome) {
         PendingCall call = pending.remove(id);
         if (call == null) return false;
         Answer before = answers.get(call.job());

@@ -6,6 +6,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -93,7 +94,7 @@ final class MemberChanges {
         turn.out().call(call);
     }
 
-    void answered(RequestId call, Outcome outcome) {
+    void answered(RequestId call, NodeOutcome outcome) {
         PendingMove move = moves.remove(call);
         if (move == null) return;
         if (outcome instanceof Outcome.Done done

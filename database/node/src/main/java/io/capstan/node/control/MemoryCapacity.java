@@ -10,7 +10,7 @@ import io.capstan.core.policy.MemoryOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.ShardDescriptorCodec;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 /// Refuses a memory table, or a larger `max_bytes`, that some node could not hold. It takes this
 /// node's limit for that of all; a node with a lower one leaves its replica closed.
 record MemoryCapacity(Catalog catalog, long limit) {
-    Optional<Outcome.Refused> refusal(
+    Optional<Refusal> refusal(
             AdminOperation.ClusterAdminOperation requested, ClusterOperation operation) {
         if (operation instanceof TableCreation creation)
             return refusal(
@@ -51,7 +51,7 @@ record MemoryCapacity(Catalog catalog, long limit) {
         return shards;
     }
 
-    private Optional<Outcome.Refused> refusal(
+    private Optional<Refusal> refusal(
             TableId table, TablePolicy policy, Supplier<Collection<ShardDescriptor>> shards) {
         if (!policy.has(Trait.IN_MEMORY)) return Optional.empty();
         SortedMap<NodeId, Long> needed = new TreeMap<>();
@@ -79,8 +79,8 @@ record MemoryCapacity(Catalog catalog, long limit) {
         return policy.has(Trait.IN_MEMORY) ? MemoryOptions.of(policy).share() : 0;
     }
 
-    private Outcome.Refused tooLarge(NodeId node, long needed, long free) {
-        return new Outcome.Refused(
+    private Refusal tooLarge(NodeId node, long needed, long free) {
+        return new Refusal(
                 ErrorCode.NOT_ENOUGH_NODES,
                 "the table would need "
                         + ByteSizes.print(Math.ceilDiv(needed, 1 << 20) << 20)

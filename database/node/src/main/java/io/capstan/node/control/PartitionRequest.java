@@ -18,7 +18,7 @@ import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
@@ -177,7 +177,7 @@ record PartitionRequest(
                 Bytes.EMPTY,
                 unchanged(read),
                 List.of(),
-                Optional.of(new Outcome.Refused(code, why)));
+                Optional.of(new Refusal(code, why)));
     }
 
     private List<Condition> unchanged(List<Bytes> keys) {

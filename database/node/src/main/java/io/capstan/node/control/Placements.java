@@ -22,7 +22,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 /// node that is down still counts for a placement: it may return.
 record Placements(Catalog catalog) {
     /// Why a table with this policy cannot have the placement; empty if it can.
-    Optional<Outcome.Refused> refusal(TablePolicy policy, ParseResult<Placement> wanted) {
+    Optional<Refusal> refusal(TablePolicy policy, ParseResult<Placement> wanted) {
         return switch (wanted) {
             case ParseResult.Invalid<Placement>(String why) -> impossible(why);
             case ParseResult.Value<Placement>(Placement placement) -> refusal(policy, placement);
@@ -45,10 +45,9 @@ record Placements(Catalog catalog) {
     }
 
     /// Why a table cannot have this policy's `local_majority`; empty if it can, or there is none.
-    Optional<Outcome.Refused> localQuorumRefusal(TablePolicy policy) {
+    Optional<Refusal> localQuorumRefusal(TablePolicy policy) {
         if (!new QuorumSizes(policy).hasLocalQuorum()) return Optional.empty();
-        Optional<Outcome.Refused> tooEarly =
-                catalog.versionRefusal(Feature.REGIONS, "local_majority");
+        Optional<Refusal> tooEarly = catalog.versionRefusal(Feature.REGIONS, "local_majority");
         if (tooEarly.isPresent()) return tooEarly;
         Localities localities = Localities.in(catalog.rows());
         for (NodeEntry node : catalog.nodes())
@@ -60,7 +59,7 @@ record Placements(Catalog catalog) {
         return Optional.empty();
     }
 
-    Optional<Outcome.Refused> refusal(TablePolicy policy, Placement placement) {
+    Optional<Refusal> refusal(TablePolicy policy, Placement placement) {
         if (placement.isNone()) return Optional.empty();
         Localities localities = Localities.in(catalog.rows());
         return new PlacementCheck(localities, NodeStates.takers(catalog))
@@ -68,19 +67,19 @@ record Placements(Catalog catalog) {
     }
 
     /// Why the table cannot get this policy with the placements that it and its partitions have.
-    Optional<Outcome.Refused> refusalToAlter(TableId table, TablePolicy policy) {
+    Optional<Refusal> refusalToAlter(TableId table, TablePolicy policy) {
         boolean grows = catalog.table(table).orElseThrow().policy().replicas() < policy.replicas();
         // Its declared regions may have fewer nodes than it has replicas.
         if (!grows && !Placement.in(catalog.rows(), table).replicasByRegion().isEmpty())
             return Optional.empty();
-        Optional<Outcome.Refused> refusal = refusal(policy, Placement.in(catalog.rows(), table));
+        Optional<Refusal> refusal = refusal(policy, Placement.in(catalog.rows(), table));
         if (refusal.isPresent() || !grows) return refusal;
         return Directory.in(catalog.rows(), table).stream()
                 .flatMap(directory -> directory.entries().stream())
                 .flatMap(entry ->
                         refusal(policy, entry.placement())
                                 .map(its ->
-                                        new Outcome.Refused(
+                                        new Refusal(
                                                 its.code(),
                                                 "partition '"
                                                         + entry.name()
@@ -92,7 +91,7 @@ record Placements(Catalog catalog) {
     }
 
     /// Why a replica on this node has nowhere to go within its placement; empty if all have.
-    Optional<Outcome.Refused> refusalToEmpty(NodeId node, Predicate<NodeId> alive) {
+    Optional<Refusal> refusalToEmpty(NodeId node, Predicate<NodeId> alive) {
         Localities localities = Localities.in(catalog.rows());
         List<NodeId> others = ReplicaPlacement.candidates(catalog, alive, node);
         for (ShardDescriptor shard : catalog.shardsOn(node).values()) {
@@ -145,7 +144,7 @@ record Placements(Catalog catalog) {
                 catalog.policyChange(table.id()).map(PolicyChange::to).orElse(table.policy());
         ParseResult<Placement> wanted =
                 Placement.in(catalog.rows(), table.id()).with(request.options());
-        Optional<Outcome.Refused> refusal =
+        Optional<Refusal> refusal =
                 refusal(policy, wanted).or(() -> refusalByDeclaration(table, wanted));
         if (refusal.isPresent()
                 || !(wanted instanceof ParseResult.Value<Placement>(Placement next)))
@@ -159,7 +158,7 @@ record Placements(Catalog catalog) {
                 : new Mutation.Put(Placement.key(table), Bytes.utf8(placement.optionsText()));
     }
 
-    private Optional<Outcome.Refused> refusalByDeclaration(
+    private Optional<Refusal> refusalByDeclaration(
             TableEntry table, ParseResult<Placement> wanted) {
         return DeclaredReplicas.in(catalog.rows(), table.id())
                 .filter(declared ->
@@ -218,17 +217,17 @@ record Placements(Catalog catalog) {
     }
 
     private ClusterOperation change(
-            List<Bytes> read, List<Mutation> mutations, Optional<Outcome.Refused> refusal) {
+            List<Bytes> read, List<Mutation> mutations, Optional<Refusal> refusal) {
         List<Condition> conditions =
                 read.stream().map(key -> SystemTableRequests.unchanged(catalog, key)).toList();
         return new TableAlteration(Bytes.EMPTY, Bytes.EMPTY, conditions, mutations, refusal);
     }
 
-    private static Optional<Outcome.Refused> impossible(String why) {
+    private static Optional<Refusal> impossible(String why) {
         return refused(ErrorCode.IMPOSSIBLE_POLICY, why);
     }
 
-    private static Optional<Outcome.Refused> lacksNodes(String why) {
+    private static Optional<Refusal> lacksNodes(String why) {
         return refused(ErrorCode.NOT_ENOUGH_NODES, why);
     }
 }

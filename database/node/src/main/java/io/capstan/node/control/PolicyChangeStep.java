@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -18,6 +17,7 @@ import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.kernel.members.MembershipTransition;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.catalog.TableRows;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -117,7 +117,7 @@ record PolicyChangeStep(
         Bytes mark = CatalogKeys.commitWait(name());
         return List.of(
                 stage,
-                new Mutation.Put(CatalogKeys.table(name()), TableEntryCodec.INSTANCE.encode(table)),
+                TableRows.put(catalog, table),
                 next.to().commitWait()
                         ? new Mutation.Put(mark, Bytes.EMPTY)
                         : new Mutation.Delete(mark));

@@ -4,7 +4,6 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.wire.RoleCodec;
 import io.capstan.node.catalog.Catalog;
@@ -15,7 +14,7 @@ import java.util.Optional;
 final class RateLimitCheck {
     private RateLimitCheck() {}
 
-    static Optional<Outcome.Refused> refusal(Catalog catalog, RateLimit limit) {
+    static Optional<Refusal> refusal(Catalog catalog, RateLimit limit) {
         if (limit.perSecond() == 0) return Optional.empty();
         if (!limit.table().isEmpty() && catalog.table(limit.table()).isEmpty())
             return Refusal.refused(

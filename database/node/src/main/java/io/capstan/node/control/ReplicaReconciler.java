@@ -106,7 +106,7 @@ final class ReplicaReconciler {
         // Two replicas need both their nodes. Only a table whose requests choose their quorums
         // gains by that step.
         boolean skipsTwo =
-                declared.total() > 2 && (isDefault || table.policy().has(Trait.ONE_ORDER));
+                declared.total() > 2 && (isDefault || catalog.protocol(table).has(Trait.ONE_ORDER));
         return attainable == 2 && skipsTwo ? present : Math.max(present, attainable);
     }
 

@@ -8,6 +8,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -128,7 +129,8 @@ public final class ReplicaReplacer implements CatalogActor {
     }
 
     @Override
-    public void answered(CurrentTime now, RequestId call, Outcome outcome, Outbox<NoMessage> out) {
+    public void answered(
+            CurrentTime now, RequestId call, NodeOutcome outcome, Outbox<NoMessage> out) {
         calls.answered(call);
         ShardId shard = changes.remove(call);
         if (shard != null

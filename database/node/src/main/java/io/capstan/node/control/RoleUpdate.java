@@ -2,15 +2,16 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.RoleHistory;
 import io.capstan.core.access.RoleTimes;
 import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.StandingJob;
+import io.capstan.core.compat.ReleasedRoles;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.secret.SecretUnavailable;
 import io.capstan.core.time.HybridTime;
@@ -27,9 +28,7 @@ import java.util.Optional;
 /// A refusal may only mean that this node's copy is old. So it is answered once the system group
 /// has confirmed the copy, by the same conditions without a write.
 record RoleUpdate(
-        List<Condition> conditions,
-        List<Mutation> mutations,
-        Optional<Outcome.Refused> refusalIfUnchanged)
+        List<Condition> conditions, List<Mutation> mutations, Optional<Refusal> refusalIfUnchanged)
         implements ClusterOperation {
 
     static RoleUpdate of(
@@ -41,7 +40,7 @@ record RoleUpdate(
         Roles before = RoleCodec.decodeAll(catalog.row(CatalogKeys.ROLES));
         RoleEditor editor = new RoleEditor(before);
         for (RoleChange change : changes) {
-            Optional<Outcome.Refused> refusal = editor.apply(change);
+            Optional<Refusal> refusal = editor.apply(change);
             if (refusal.isPresent()) return new RoleUpdate(conditions, List.of(), refusal);
             if (change instanceof RoleChange.Create)
                 for (StandingJob job : catalog.jobRows().standing())
@@ -55,17 +54,25 @@ record RoleUpdate(
                     List.of(),
                     Refusal.refused(ErrorCode.MALFORMED, "the node " + missing.getMessage()));
         }
+        Optional<Refusal> tooEarly =
+                catalog.versionRefusal(Feature.RIGHTS_HISTORY, "the history of roles");
+        if (tooEarly.isPresent() && !editor.result().history().equals(RoleHistory.NONE))
+            return new RoleUpdate(conditions, List.of(), tooEarly);
         Roles after =
-                catalog.versionRefusal(Feature.RIGHTS_HISTORY, "the time of a grant").isEmpty()
+                tooEarly.isEmpty()
                         ? RoleTimes.stamped(before, editor.result(), changes, now)
                         : editor.result();
         Optional<String> problem = RoleLimits.problem(before, after);
         if (problem.isEmpty())
             return new RoleUpdate(
                     conditions,
-                    List.of(new Mutation.Put(CatalogKeys.ROLES, RoleCodec.encodeAll(after))),
+                    List.of(
+                            new Mutation.Put(
+                                    CatalogKeys.ROLES,
+                                    ReleasedRoles.toStore(
+                                            after, catalog.allows(Feature.TAGGED_FIELDS)))),
                     Optional.empty());
-        var tooLarge = new Outcome.Refused(ErrorCode.VALUE_TOO_LARGE, problem.get());
+        var tooLarge = new Refusal(ErrorCode.VALUE_TOO_LARGE, problem.get());
         return new RoleUpdate(conditions, List.of(), Optional.of(tooLarge));
     }
 
@@ -97,7 +104,7 @@ record RoleUpdate(
     }
 
     @Override
-    public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
+    public Optional<Refusal> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
         return Optional.empty();
     }
 }

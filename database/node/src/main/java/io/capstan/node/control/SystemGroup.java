@@ -1,9 +1,7 @@
 package io.capstan.node.control;
 
-import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -16,6 +14,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.TableRows;
 import io.capstan.node.control.job.NodeStates;
 import io.capstan.node.control.job.ReplicaMove;
 import io.capstan.placement.PlacementRule;
@@ -106,11 +105,7 @@ record SystemGroup(
         int voters = shard().configuration().voters().size();
         return catalog.table(TableId.SYSTEM)
                 .filter(table -> table.policy().replicas() != voters)
-                .map(table ->
-                        new Mutation.Put(
-                                CatalogKeys.table(table.name()),
-                                TableEntryCodec.INSTANCE.encode(
-                                        BootstrapRows.systemTable(voters))));
+                .map(table -> TableRows.put(catalog, BootstrapRows.systemTable(voters)));
     }
 
     private Optional<AdminOperation.ChangeMembers> toVoters(Optional<List<NodeId>> nodes) {

@@ -18,7 +18,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
@@ -36,7 +36,7 @@ record TableAlteration(
         Bytes value,
         List<Condition> conditions,
         List<Mutation> mutations,
-        Optional<Outcome.Refused> refusalIfUnchanged)
+        Optional<Refusal> refusalIfUnchanged)
         implements ClusterOperation {
 
     /// `nodes`: how many nodes can hold replicas. A new number of replicas becomes the declared
@@ -47,7 +47,7 @@ record TableAlteration(
         if (start.mutations.isEmpty()) return start;
         TableEntry table = catalog.table(asked.name()).orElseThrow();
         var declarations = new Declarations(catalog);
-        Optional<Outcome.Refused> refusal = declarations.refusalToAlter(table, asked.to());
+        Optional<Refusal> refusal = declarations.refusalToAlter(table, asked.to());
         if (refusal.isPresent()) return refusing(start.conditions, refusal);
         List<Mutation> mutations = new ArrayList<>(start.mutations);
         mutations.addAll(declarations.alteration(table, asked.to()));
@@ -105,7 +105,7 @@ record TableAlteration(
                         alter.from(),
                         alter.to(),
                         last.map(PolicyChange::historySince).orElse(HybridTime.ZERO));
-        Optional<Outcome.Refused> refusal =
+        Optional<Refusal> refusal =
                 copyRefusal(catalog, table)
                         .or(() -> tableRefusal(table, last, alter, check))
                         .or(() -> nodeRefusal(catalog, change, nodes, alive))
@@ -122,13 +122,13 @@ record TableAlteration(
     }
 
     /// If this node has not seen a copy yet, the copy fails instead.
-    private static Optional<Outcome.Refused> copyRefusal(Catalog catalog, TableEntry table) {
+    private static Optional<Refusal> copyRefusal(Catalog catalog, TableEntry table) {
         return catalog.copies()
                 .runningFrom(table.id())
                 .flatMap(copy -> refused(ErrorCode.ALTER_REFUSED, copy.busyReason()));
     }
 
-    private static Optional<Outcome.Refused> tableRefusal(
+    private static Optional<Refusal> tableRefusal(
             TableEntry table,
             Optional<PolicyChange> last,
             AdminOperation.AlterTable alter,
@@ -153,7 +153,7 @@ record TableAlteration(
                 : Optional.empty();
     }
 
-    private static Optional<Outcome.Refused> nodeRefusal(
+    private static Optional<Refusal> nodeRefusal(
             Catalog catalog, PolicyChange change, int nodes, Predicate<NodeId> alive) {
         for (NodeEntry node : catalog.nodes())
             if (!alive.test(node.id()) && PolicyChangeStep.needs(catalog, change, node.id()))
@@ -167,12 +167,11 @@ record TableAlteration(
     }
 
     @Override
-    public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
+    public Optional<Refusal> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
         return Optional.empty();
     }
 
-    private static TableAlteration refusing(
-            List<Condition> conditions, Optional<Outcome.Refused> refusal) {
+    private static TableAlteration refusing(List<Condition> conditions, Optional<Refusal> refusal) {
         return new TableAlteration(Bytes.EMPTY, Bytes.EMPTY, conditions, List.of(), refusal);
     }
 }

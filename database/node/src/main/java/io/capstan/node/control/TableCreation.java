@@ -5,7 +5,7 @@ import static io.capstan.core.request.Refusal.refused;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
@@ -24,7 +24,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.ShardDescriptor;
@@ -34,6 +34,7 @@ import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.catalog.TableRows;
 import io.capstan.placement.PlacementRule;
 import io.capstan.placement.TableLayout;
 import io.capstan.placement.ring.HashRing;
@@ -63,9 +64,9 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
     }
 
     /// Why the table cannot be created on so many nodes; empty if it can.
-    static Optional<Outcome.Refused> refusal(
+    static Optional<Refusal> refusal(
             Catalog catalog, AdminOperation.CreateTable create, int nodes) {
-        Optional<Outcome.Refused> misnamed = RequestLimits.nameRefusal(create.name());
+        Optional<Refusal> misnamed = RequestLimits.nameRefusal(create.name());
         if (misnamed.isPresent()) return misnamed;
         return switch (policyOf(create)) {
             case PolicyCheck.Refused(String reason, String nearest) ->
@@ -81,25 +82,25 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
         };
     }
 
-    private static Optional<Outcome.Refused> gatewayRefusal(String name, TablePolicy policy) {
+    private static Optional<Refusal> gatewayRefusal(String name, TablePolicy policy) {
         return GatewayTables.whyUnusable(name, policy)
                 .flatMap(why -> refused(ErrorCode.IMPOSSIBLE_POLICY, why));
     }
 
     /// A node without the gateway would take its table for an ordinary one.
-    private static Optional<Outcome.Refused> reservedNameRefusal(Catalog catalog, String name) {
+    private static Optional<Refusal> reservedNameRefusal(Catalog catalog, String name) {
         return Gateways.reserving(name)
                 .flatMap(its ->
                         catalog.versionRefusal(its.feature(), "a table of " + its.displayName()));
     }
 
-    static Optional<Outcome.Refused> prefixRefusal(Catalog catalog, TablePolicy policy) {
+    static Optional<Refusal> prefixRefusal(Catalog catalog, TablePolicy policy) {
         return policy.keepsPrefixes()
                 ? catalog.versionRefusal(Feature.PREFIX_PARTITIONS, "partitioning=prefix")
                 : Optional.empty();
     }
 
-    private static Optional<Outcome.Refused> versionRefusal(Catalog catalog, TablePolicy policy) {
+    private static Optional<Refusal> versionRefusal(Catalog catalog, TablePolicy policy) {
         if (policy.quorum().filter(quorum -> quorum.conflict() == ConflictRule.CRDT).isPresent())
             return catalog.versionRefusal(Feature.CRDTS, "conflict=crdt");
         if (policy.quorum().filter(quorum -> quorum.conflict() == ConflictRule.CELLS).isPresent())
@@ -116,7 +117,7 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
                 : Optional.empty();
     }
 
-    public static Optional<Outcome.Refused> nodeCountRefusal(TablePolicy policy, int nodes) {
+    public static Optional<Refusal> nodeCountRefusal(TablePolicy policy, int nodes) {
         if (policy.replicas() > nodes)
             return refused(
                     ErrorCode.NOT_ENOUGH_NODES,
@@ -152,8 +153,7 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
         List<Mutation> mutations = new ArrayList<>();
         if (policy.commitWait())
             mutations.add(new Mutation.Put(CatalogKeys.commitWait(name), Bytes.EMPTY));
-        mutations.add(
-                new Mutation.Put(CatalogKeys.table(name), TableEntryCodec.INSTANCE.encode(entry)));
+        mutations.add(TableRows.put(catalog, entry));
         if (!placement.options().isEmpty())
             mutations.add(
                     new Mutation.Put(Placement.key(table), Bytes.utf8(placement.optionsText())));
@@ -210,7 +210,7 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
     }
 
     @Override
-    public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
+    public Optional<Refusal> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
         if (!changed.equals(key())) return Optional.empty();
         return refused(
                 ErrorCode.TABLE_EXISTS,

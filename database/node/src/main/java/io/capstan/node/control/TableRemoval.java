@@ -5,12 +5,12 @@ import static io.capstan.core.request.Refusal.refused;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
@@ -32,7 +32,7 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
     }
 
     /// Why the table cannot be dropped, as far as this node knows; empty if it can.
-    static Optional<Outcome.Refused> refusal(Catalog catalog, String name) {
+    static Optional<Refusal> refusal(Catalog catalog, String name) {
         Optional<TableEntry> table = catalog.table(name);
         if (table.isEmpty())
             return refused(
@@ -75,7 +75,7 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
     }
 
     @Override
-    public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
+    public Optional<Refusal> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
         if (!changed.equals(key()) || actual.isPresent()) return Optional.empty();
         return refused(ErrorCode.UNKNOWN_TABLE, "table '" + table.name() + "' no longer exists");
     }

@@ -5,17 +5,17 @@ import static io.capstan.core.request.Refusal.refused;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation.RenameTables;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.catalog.TableRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,17 +28,15 @@ import java.util.TreeSet;
 ///
 /// As in [RoleUpdate], a refusal is answered only once the system group has confirmed its reason.
 record TableRenaming(
-        List<Condition> conditions,
-        List<Mutation> mutations,
-        Optional<Outcome.Refused> refusalIfUnchanged)
+        List<Condition> conditions, List<Mutation> mutations, Optional<Refusal> refusalIfUnchanged)
         implements ClusterOperation {
     private static final String SQL_PREFIX = "sql.";
 
-    static Optional<Outcome.Refused> refusal(Catalog catalog, RenameTables request) {
+    static Optional<Refusal> refusal(Catalog catalog, RenameTables request) {
         Set<String> names = new TreeSet<>();
         for (RenameTables.Table table : request.tables()) {
             for (String name : List.of(table.from(), table.to())) {
-                Optional<Outcome.Refused> misnamed = RequestLimits.nameRefusal(name);
+                Optional<Refusal> misnamed = RequestLimits.nameRefusal(name);
                 if (misnamed.isPresent()) return misnamed;
                 if (!name.startsWith(SQL_PREFIX) || !names.add(name))
                     return refused(
@@ -54,7 +52,7 @@ record TableRenaming(
     }
 
     /// For a drop by id. This node's catalog may be old, so the refusal allows a retry.
-    static Optional<Outcome.Refused> refusalUnlessNamed(Catalog catalog, TableId id, String name) {
+    static Optional<Refusal> refusalUnlessNamed(Catalog catalog, TableId id, String name) {
         if (catalog.table(name).filter(table -> table.id().equals(id)).isPresent())
             return Optional.empty();
         return refused(
@@ -72,21 +70,21 @@ record TableRenaming(
             Bytes mark = CatalogKeys.commitWait(table.from());
             for (Bytes key : List.of(from, to, mark))
                 conditions.add(SystemTableRequests.unchanged(catalog, key));
-            Optional<Outcome.Refused> refusal = refusal(catalog, table);
+            Optional<Refusal> refusal = refusal(catalog, table);
             if (refusal.isPresent()) return new TableRenaming(conditions, List.of(), refusal);
             TableEntry old = catalog.table(table.from()).orElseThrow();
             var renamed = new TableEntry(old.id(), table.to(), old.policy());
             // The new rows first, so that no node finds the id without a table.
             if (old.policy().commitWait())
                 mutations.add(new Mutation.Put(CatalogKeys.commitWait(table.to()), Bytes.EMPTY));
-            mutations.add(new Mutation.Put(to, TableEntryCodec.INSTANCE.encode(renamed)));
+            mutations.add(TableRows.put(catalog, renamed));
             mutations.add(new Mutation.Delete(from));
             if (old.policy().commitWait()) mutations.add(new Mutation.Delete(mark));
         }
         return new TableRenaming(conditions, mutations, Optional.empty());
     }
 
-    private static Optional<Outcome.Refused> refusal(Catalog catalog, RenameTables.Table table) {
+    private static Optional<Refusal> refusal(Catalog catalog, RenameTables.Table table) {
         if (refusalUnlessNamed(catalog, table.id(), table.from()).isPresent())
             return refused(
                     ErrorCode.UNKNOWN_TABLE, "table '" + table.from() + "' was renamed or dropped");
@@ -105,7 +103,7 @@ record TableRenaming(
     }
 
     @Override
-    public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
+    public Optional<Refusal> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
         return Optional.empty();
     }
 }

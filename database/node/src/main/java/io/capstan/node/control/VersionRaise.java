@@ -7,7 +7,6 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.MemberVersions;
@@ -26,7 +25,7 @@ record VersionRaise(int to, List<Condition> conditions) implements ClusterOperat
 
     /// Why the cluster cannot be raised to this version, by what is known here; empty if it can.
     /// Names every node that stands in the way.
-    static Optional<Outcome.Refused> refusal(
+    static Optional<Refusal> refusal(
             Catalog catalog, MemberVersions members, Predicate<NodeId> alive, int to) {
         if (to <= catalog.clusterVersion()) return Optional.empty();
         List<String> obstacles = new ArrayList<>();
@@ -74,7 +73,7 @@ record VersionRaise(int to, List<Condition> conditions) implements ClusterOperat
     }
 
     @Override
-    public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
+    public Optional<Refusal> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
         return Optional.empty();
     }
 }

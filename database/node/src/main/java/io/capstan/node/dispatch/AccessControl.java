@@ -5,7 +5,8 @@ import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.AccessKeySealing;
@@ -19,13 +20,13 @@ public interface AccessControl {
             (request, _) ->
                     request.operation() instanceof AdminOperation.ChangeRoles
                             ? Optional.of(
-                                    new Outcome.Refused(
+                                    new Refusal(
                                             ErrorCode.PERMISSION_DENIED,
                                             "an insecure cluster has no users; start its nodes with"
                                                     + " --certs"))
                             : Optional.empty();
 
-    Optional<Outcome.Refused> refusal(Request request, Catalog catalog);
+    Optional<Refusal> refusal(Request request, Catalog catalog);
 
     /// The user as whom this client has logged in; empty if the node has no users.
     default String user(NodeId client) {
@@ -44,7 +45,7 @@ public interface AccessControl {
     }
 
     /// A request that was allowed has its outcome.
-    default void finished(Request request, Outcome outcome) {}
+    default void finished(Request request, NodeOutcome outcome) {}
 
     /// Called in each turn before its requests are checked, and again before its answers leave.
     default void catalogUpdated(Catalog catalog) {}

@@ -1,6 +1,6 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.kernel.time.CurrentTime;
 
@@ -21,5 +21,5 @@ public interface AdmissionGate {
 
     /// An admitted request has its outcome; once for all repetitions that were in progress
     /// together. A request that expires at the coordinator of transactions has none.
-    default void finished(Request request, Outcome outcome, long begunNanos, CurrentTime now) {}
+    default void finished(Request request, NodeOutcome outcome, long begunNanos, CurrentTime now) {}
 }

@@ -5,6 +5,7 @@ import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
@@ -118,21 +119,21 @@ public final class ClientRequests {
     }
 
     /// Refuses them instead, because the node does not serve.
-    void rejectLocalRequests(Outcome.Refused why) {
+    void rejectLocalRequests(Refusal why) {
         for (RequestPort.Call call = local.next(); call != null; call = local.next())
             requests.send(call.request().origin(), call.request().id(), why);
     }
 
     private void enter(EnteringRequest entering) {
         Request request = entering.request();
-        Optional<Outcome.Refused> denied =
+        Optional<Refusal> denied =
                 stopping ? Optional.of(nodeStopping()) : access.refusal(request, catalog);
         if (denied.isPresent()) reply(request, denied.get());
         else gate.entered(entering, requests.now());
     }
 
-    private Outcome.Refused nodeStopping() {
-        return new Outcome.Refused(
+    private Refusal nodeStopping() {
+        return new Refusal(
                 ErrorCode.NODE_STOPS,
                 requests.self() + " is shutting down; connect to another node");
     }
@@ -141,7 +142,7 @@ public final class ClientRequests {
     public void admit(EnteringRequest entering) {
         Request request = entering.request();
         if (requests.ofNode().takes(request)) return;
-        Optional<Outcome.Refused> refused =
+        Optional<Refusal> refused =
                 RequestValidator.refusal(request, catalog)
                         .or(() -> RequestValidator.expiryRefusal(request, requests.now().hybrid()));
         if (refused.isPresent()) answer(request, refused.get());
@@ -152,18 +153,18 @@ public final class ClientRequests {
 
     /// The [AdmissionGate] turns the request away. A client that does not read `retryAfterMillis`
     /// knows no code for overload but `CAP-1103`, and gets that.
-    public void shed(EnteringRequest entering, Outcome.Refused why, long retryAfterMillis) {
+    public void shed(EnteringRequest entering, Refusal why, long retryAfterMillis) {
         Request request = entering.request();
         access.finished(request, why);
         reply(
                 request,
                 entering.marks().readsRetryAfter()
                         ? Refusal.withRetryAfter(why, retryAfterMillis)
-                        : new Outcome.Refused(ErrorCode.OVERLOADED, why.message()));
+                        : new Refusal(ErrorCode.OVERLOADED, why.message()));
     }
 
     private void route(Request request, long remainingMillis, long hintTag) {
-        Optional<Outcome> fromCopy = catalogCopy.answer(request);
+        Optional<NodeOutcome> fromCopy = catalogCopy.answer(request);
         if (fromCopy.isPresent()) answer(request, fromCopy.get());
         else
             requests.router()
@@ -174,33 +175,33 @@ public final class ClientRequests {
                             hintTag);
     }
 
-    void answer(Request request, Outcome outcome) {
+    void answer(Request request, NodeOutcome outcome) {
         if (request.origin().isClient())
             gate.finished(request, outcome, requests.now().monotonicNanos(), requests.now());
         reply(request, outcome);
     }
 
-    private void reply(Request request, Outcome outcome) {
+    private void reply(Request request, NodeOutcome outcome) {
         report(request, outcome, requests.now().monotonicNanos());
         requests.ofReplicas().replicaAnswered(request.origin(), request.id(), outcome);
     }
 
     /// A poll waits long, and must not bring changes to a user who has lost its grant meanwhile.
-    Outcome permitted(Request request, Outcome outcome) {
+    NodeOutcome permitted(Request request, NodeOutcome outcome) {
         if (!request.operation().isLongPoll() || !request.origin().isClient()) return outcome;
         return outcome instanceof Outcome.Done
-                ? access.refusal(request, catalog).map(Outcome.class::cast).orElse(outcome)
+                ? access.refusal(request, catalog).map(NodeOutcome.class::cast).orElse(outcome)
                 : outcome;
     }
 
-    void finished(Request request, long begunNanos, Outcome outcome) {
+    void finished(Request request, long begunNanos, NodeOutcome outcome) {
         if (!request.origin().isClient()) return;
         report(request, outcome, begunNanos);
         access.finished(request, outcome);
         gate.finished(request, outcome, begunNanos, requests.now());
     }
 
-    private void report(Request request, Outcome outcome, long begunNanos) {
+    private void report(Request request, NodeOutcome outcome, long begunNanos) {
         if (!backgroundReads.isEmpty() && backgroundReads.remove(request.id()))
             observer.backgroundReadAnswered(request, outcome, begunNanos);
         else observer.requestAnswered(request, outcome, begunNanos);

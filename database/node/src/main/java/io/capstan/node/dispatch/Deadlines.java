@@ -63,7 +63,7 @@ final class Deadlines {
     }
 
     void opened(ReplicaSlot<?> slot) {
-        if (!slot.policy().keepsPrefixes() || !slot.policy().runsPrograms()) return;
+        if (!slot.tableProtocol().keepsPrefixes() || !slot.tableProtocol().runsPrograms()) return;
         shards.add(new OfShard(slot));
     }
 
@@ -128,7 +128,7 @@ final class Deadlines {
         }
 
         private boolean isTooEarly() {
-            return slot.policy().has(Trait.IN_MEMORY)
+            return slot.tableProtocol().has(Trait.IN_MEMORY)
                     && catalog.clusterVersion() < Feature.MEMORY_PROGRAMS.since();
         }
 

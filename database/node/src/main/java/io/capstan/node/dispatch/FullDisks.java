@@ -5,7 +5,6 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
@@ -36,7 +35,7 @@ final class FullDisks {
     }
 
     /// The reason to refuse a request to the leader of this shard; empty if it is accepted.
-    Optional<Outcome.Refused> refusal(
+    Optional<Refusal> refusal(
             Request request,
             TablePolicy policy,
             ShardDescriptor shard,

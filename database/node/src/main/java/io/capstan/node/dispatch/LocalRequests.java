@@ -5,7 +5,8 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.time.HybridClock;
@@ -24,7 +25,7 @@ public final class LocalRequests implements RequestPort {
     /// The most requests that wait for a turn; a further one is not accepted.
     static final int MAX_WAITING = 65_536;
 
-    private record Answer(Receiver receiver, RequestId id, Outcome outcome) {}
+    private record Answer(Receiver receiver, RequestId id, NodeOutcome outcome) {}
 
     private final ClusterId cluster;
     private final HybridClock clock;
@@ -84,8 +85,8 @@ public final class LocalRequests implements RequestPort {
         }
     }
 
-    private static Outcome clockAhead(Call call, long wallMillis) {
-        return new Outcome.Refused(
+    private static NodeOutcome clockAhead(Call call, long wallMillis) {
+        return new Refusal(
                 ErrorCode.CLOCK_AHEAD,
                 "the session has seen a time "
                         + (call.seen().millis() - wallMillis)
@@ -98,7 +99,7 @@ public final class LocalRequests implements RequestPort {
     }
 
     /// Queues the outcome; false if its origin is not on this port.
-    boolean answer(NodeId origin, RequestId id, Outcome outcome) {
+    boolean answer(NodeId origin, RequestId id, NodeOutcome outcome) {
         Receiver receiver = receivers.get(origin);
         if (receiver != null) answers.add(new Answer(receiver, id, outcome));
         return receiver != null;

@@ -3,9 +3,11 @@ package io.capstan.node.dispatch;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.KeyRange;
@@ -36,7 +38,7 @@ final class LongOutputs {
     }
 
     /// The answer, with a part in the place of a long call's output.
-    Outcome inParts(Request request, Outcome answer, ShardPrograms known, CurrentTime now) {
+    NodeOutcome inParts(Request request, NodeOutcome answer, ShardPrograms known, CurrentTime now) {
         while (!outputs.isEmpty()
                 && now.monotonicNanos() - outputs.firstEntry().getValue().usedNanos > IDLE_NANOS)
             drop(outputs.firstEntry().getKey());
@@ -58,7 +60,7 @@ final class LongOutputs {
             return with(done, OutputPart.of(Bytes.EMPTY, output, 0));
         // The caller may be a gateway of this node, which needs as much again.
         if (request.operation() instanceof Query && memory.freeBytes() < 2L * output.length())
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.OVERLOADED,
                     "the node of shard "
                             + done.shard()
@@ -82,7 +84,7 @@ final class LongOutputs {
                 .take();
     }
 
-    private Outcome part(Outcome.Done done, Name name, int offset, CurrentTime now) {
+    private NodeOutcome part(Outcome.Done done, Name name, int offset, CurrentTime now) {
         Kept kept = outputs.get(name);
         if (kept == null || offset >= kept.output.length()) {
             drop(name);
@@ -92,7 +94,7 @@ final class LongOutputs {
         return with(done, OutputPart.of(name.id, kept.output, offset));
     }
 
-    private static Outcome with(Outcome.Done done, OutputPart part) {
+    private static NodeOutcome with(Outcome.Done done, OutputPart part) {
         return done.withResult(new Result.ProgramOutput(part.encode()));
     }
 

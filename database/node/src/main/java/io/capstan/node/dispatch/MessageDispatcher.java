@@ -2,10 +2,11 @@ package io.capstan.node.dispatch;
 
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
+import io.capstan.core.compat.ReleasedRequests;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
@@ -115,7 +116,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
         messages.sendOutcome(
                 header.from(),
                 request.id(),
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.NOT_OF_THIS_CLUSTER,
                         "this node does not belong to cluster "
                                 + header.cluster()
@@ -138,7 +139,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
 
     /// For a node that does not serve: refuses the collected requests of clients, says to which
     /// cluster it belongs, and drops the messages of other nodes.
-    public void rejectAll(Outcome.Refused why) {
+    public void rejectAll(Refusal why) {
         for (ReceivedMessage each : received) {
             NodeId from = each.header.from();
             if (!from.isClient()) continue;
@@ -185,8 +186,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
                 if (!arrival.repeated) requestReceived(from, envelope, arrival.request);
             }
             case Envelope.OUTCOME -> {
-                if (ofNode)
-                    requests.outcomeReceived(from, MessageSender.decodeOutcome(envelope.body()));
+                if (ofNode) requests.outcomeReceived(from, MessageSender.decodeOutcome(envelope));
             }
             case Envelope.LIVENESS -> {
                 if (ofNode) toLiveness(from, envelope);
@@ -244,7 +244,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
         if (!request.origin().equals(from))
             throw new MalformedDataException(
                     "a request of " + request.origin() + " came from " + from);
-        requests.ofClients().received(request, envelope);
+        requests.ofClients().received(ReleasedRequests.received(request), envelope);
     }
 
     private void toReplica(NodeId from, Envelope envelope) {

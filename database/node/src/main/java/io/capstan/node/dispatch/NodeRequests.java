@@ -1,13 +1,14 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.format.Feature;
+import io.capstan.core.compat.ReleasedServiceCalls;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
-import io.capstan.core.request.StandingJobRequests;
+import io.capstan.core.request.ServiceCall;
 import io.capstan.core.wire.Envelope;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.node.actor.ActorOutbox;
@@ -51,18 +52,16 @@ public final class NodeRequests {
                     outcome -> requests.ofClients().answer(request, outcome));
             return true;
         }
-        if (!(request.operation() instanceof AdminOperation.ClusterAdminOperation)) return false;
+        if (!(request.operation() instanceof AdminOperation.ClusterAdminOperation
+                || request.operation() instanceof ServiceCall)) return false;
         if (!waiting.add(request, requests.now().monotonicNanos(), Long.MAX_VALUE)) return true;
-        if (StandingJobRequests.callOf(request.operation()).isPresent())
-            passOn(request, Feature.STANDING_JOBS, "a sink or a scheduled backup");
-        else if (request.operation() instanceof AdminOperation.SagaRequest)
-            passOn(request, Feature.SAGAS, "a saga");
+        if (request.operation() instanceof ServiceCall call) passOn(request, call.service());
         else actors.operationsSlot.offer(new ActorInput.RequestReceived<>(request));
         return true;
     }
 
-    private void passOn(Request request, Feature feature, String what) {
-        catalog.versionRefusal(feature, what)
+    private void passOn(Request request, ServiceCall.Service service) {
+        catalog.versionRefusal(service.feature, service.subject)
                 .ifPresentOrElse(
                         why -> answered(new ActorOutbox.Reply(request.id(), why)),
                         () -> services.accept(request));
@@ -73,7 +72,7 @@ public final class NodeRequests {
             requests.ofClients()
                     .answer(
                             request,
-                            new Outcome.Refused(
+                            new Refusal(
                                     ErrorCode.OVERLOADED,
                                     requests.self()
                                             + " coordinates "
@@ -92,7 +91,8 @@ public final class NodeRequests {
         WaitingRequests.WaitingRequest entry = waiting.remove(reply.id());
         if (entry == null) return;
         requests.finished(entry.request, entry.startNanos, reply.outcome());
-        for (NodeId origin : entry.origins) requests.deliver(origin, reply.id(), reply.outcome());
+        NodeOutcome outcome = ReleasedServiceCalls.toSend(entry.request, reply.outcome());
+        for (NodeId origin : entry.origins) requests.deliver(origin, reply.id(), outcome);
     }
 
     boolean contains(RequestId id) {

@@ -12,8 +12,8 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
@@ -86,7 +86,7 @@ public final class Participants implements HostPart {
     }
 
     void leadershipOffered(ReplicaSlot<?> slot, long term) {
-        if (slot.policy().has(Trait.TRANSACTIONS)
+        if (slot.tableProtocol().has(Trait.TRANSACTIONS)
                 && !slot.shard().equals(ShardId.SYSTEM)
                 && catalog.versionRefusal(Feature.LOCK_HANDOVER, "handing locks over").isEmpty())
             slot.participant().leadershipOffered(term);
@@ -195,7 +195,7 @@ public final class Participants implements HostPart {
         @Override
         public HybridTime oldestReadableTime() {
             // A memory table keeps versions by their size, not by their age.
-            if (slot.policy().has(Trait.IN_MEMORY)) return slot.versionsSince();
+            if (slot.tableProtocol().has(Trait.IN_MEMORY)) return slot.versionsSince();
             return HybridTime.min(slot.versionsSince(), keptByPolicy(slot));
         }
 
@@ -215,12 +215,12 @@ public final class Participants implements HostPart {
         }
 
         @Override
-        public Outcome read(Query query) {
+        public NodeOutcome read(Query query) {
             return slot.read(query);
         }
 
         @Override
-        public void answer(Request request, Outcome outcome) {
+        public void answer(Request request, NodeOutcome outcome) {
             slot.answer(request.id(), outcome, requests.ofReplicas());
         }
 
@@ -245,7 +245,7 @@ public final class Participants implements HostPart {
             propose(
                     slot,
                     tag ->
-                            slot.policy().has(Trait.IN_MEMORY)
+                            slot.tableProtocol().has(Trait.IN_MEMORY)
                                     ? new Command.EvaluatedWrite(tag, List.of())
                                     : new TransactionCommand.Complete(tag, List.of()));
         }

@@ -2,6 +2,7 @@ package io.capstan.node.dispatch;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
@@ -24,7 +25,7 @@ final class QueryOutputs {
     private long bytes;
 
     /// The answer, or the refusal that takes its place.
-    Outcome limited(Request request, Outcome answer, CurrentTime turn) {
+    NodeOutcome limited(Request request, NodeOutcome answer, CurrentTime turn) {
         if (!(request.operation() instanceof Query.Program
                 && answer instanceof Outcome.Done done
                 && done.result() instanceof Result.ProgramOutput(Bytes output)
@@ -34,7 +35,7 @@ final class QueryOutputs {
         bytes += output.length();
         if (bytes <= MAX_TURN_BYTES) return answer;
         return Refusal.withRetryAfter(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.OVERLOADED,
                         "too many long answers wait at the node of shard " + done.shard()),
                 RETRY_AFTER_MILLIS);

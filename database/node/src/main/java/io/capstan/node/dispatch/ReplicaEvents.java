@@ -3,6 +3,7 @@ package io.capstan.node.dispatch;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.PublicKeys;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Position;
@@ -148,7 +149,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
     // ---- lifecycle --------------------------------------------------------------------------
 
     @Override
-    public void stepApplied(ReplicaSlot<?> slot, Step step, @Nullable Outcome outcome) {
+    public void stepApplied(ReplicaSlot<?> slot, Step step, @Nullable NodeOutcome outcome) {
         if (!(step instanceof Step.Apply apply) || outcome == null) return;
         if (!tracer.isIdle()) tracer.entryApplied(slot, apply.command().tag().id(), outcome);
         observer.commandApplied(
@@ -211,7 +212,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
             failed(slot, new CorruptRecord(log.toString()));
     }
 
-    private void stopServing(ReplicaSlot<?> slot, Outcome outcome) {
+    private void stopServing(ReplicaSlot<?> slot, NodeOutcome outcome) {
         storeWriter.forget(slot);
         timers.cancelAll(slot.actor.address);
         requests.router().leaderChanged(slot.shard(), NodeId.NONE);

@@ -7,9 +7,11 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Member;
@@ -88,7 +90,8 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
     public void offer(Request request) {
         requests.stripes().checkHost();
         ReplicaSlot<?> slot = replicas.of(request.shard());
-        Outcome refused = slot == null ? noReplicaHere(request.shard()) : refusal(slot, request);
+        NodeOutcome refused =
+                slot == null ? noReplicaHere(request.shard()) : refusal(slot, request);
         if (slot == null || refused != null) {
             if (refused == null) return;
             if (slot == null) replicaAnswered(request.origin(), request.id(), refused);
@@ -130,39 +133,39 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
         fullDisks.update(node, isFull, requests.now().monotonicNanos());
     }
 
-    private @Nullable Outcome refusal(ReplicaSlot<?> slot, Request request) {
+    private @Nullable NodeOutcome refusal(ReplicaSlot<?> slot, Request request) {
         if (!slot.runs())
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.REPLICA_FAILED,
                     "replica "
                             + slot.actor.address
                             + " has stopped; retry, and another replica will be asked");
         if (slot.waiting.isFull())
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.OVERLOADED,
                     WaitingRequests.MAX_WAITING
                             + " requests wait at "
                             + slot.actor.address
                             + "; try again later");
         if (request.operation().isTransactional()
-                && (!slot.policy().has(Trait.TRANSACTIONS) || slot.shard().equals(ShardId.SYSTEM)))
+                && (!slot.tableProtocol().has(Trait.TRANSACTIONS)
+                        || slot.shard().equals(ShardId.SYSTEM)))
             return TransactionValidator.notTransactional(slot.shard());
         if (request.operation() instanceof Query.Slice slice
                 && !RequestValidator.isOfCells(slice, slot.policy()))
             return RequestValidator.NO_CELLS;
         ProgramCall call = ProgramCall.of(request.operation());
         if (call != null) {
-            Optional<Outcome.Refused> unfit =
+            Optional<Refusal> unfit =
                     ProgramValidator.refusal(
-                            call, slot.store.descriptor(), slot.policy(), slot.programs);
+                            call, slot.store.descriptor(), slot.tableProtocol(), slot.programs);
             if (unfit.isPresent()) return unfit.get();
         }
         if (!catalog.copies().isEmpty()) {
-            Optional<Outcome.Refused> ofCopy =
-                    new CopyGate(catalog).refusalAtReplica(slot.store, request);
+            Optional<Refusal> ofCopy = new CopyGate(catalog).refusalAtReplica(slot.store, request);
             if (ofCopy.isPresent()) return ofCopy.get();
         }
-        if (slot.policy().has(Trait.IN_MEMORY)) return slot.memoryRefusal(request);
+        if (slot.tableProtocol().has(Trait.IN_MEMORY)) return slot.memoryRefusal(request);
         if (slot.store.mergesConcurrentWrites() && SessionPositions.isSessionRead(request))
             return new LostHistory(catalog)
                     .refusal(
@@ -188,14 +191,14 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
 
     /// The asking node may have an old catalog, such as one that only knows the initial cluster. So
     /// it is redirected to a node that has the shard.
-    private Outcome noReplicaHere(ShardId shard) {
+    private NodeOutcome noReplicaHere(ShardId shard) {
         Optional<NodeId> better = leaderOrMember(shard);
         if (better.isPresent()) return new Outcome.Redirected(shard, better.get(), 0);
         LostReplicas.LostReplica lost = replicas.lost().all().get(shard);
         if (lost != null)
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.SHARD_MOVED, lost.reason() + LostReplicas.ONLY_COPY_ADVICE);
-        return new Outcome.Refused(
+        return new Refusal(
                 ErrorCode.SHARD_MOVED,
                 "there is no replica of shard "
                         + shard
@@ -216,8 +219,8 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
 
     /// Returns the answer of a replica, or of the node if it has none, to the relaying node.
     @Override
-    public void replicaAnswered(NodeId relay, RequestId id, Outcome answer) {
-        Outcome outcome = catalogChanges.completed(id, answer);
+    public void replicaAnswered(NodeId relay, RequestId id, NodeOutcome answer) {
+        NodeOutcome outcome = catalogChanges.completed(id, answer);
         if (!tracer.isIdle()) {
             tracer.replicaAnswered(id, outcome);
             if (relay.equals(self)) tracer.answerReceived(id, self);
@@ -228,14 +231,14 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
 
     @Override
     public void replicaAnswered(
-            ReplicaSlot<?> slot, NodeId relay, Request request, Outcome answer) {
+            ReplicaSlot<?> slot, NodeId relay, Request request, NodeOutcome answer) {
         requests.stripes().checkHost();
         if (feeds.takesOutcome(slot, request.id(), answer)) return;
-        if (slot.policy().has(Trait.BYZANTINE) && Attestations.goesToAllVoters(request)) {
+        if (slot.tableProtocol().has(Trait.BYZANTINE) && Attestations.goesToAllVoters(request)) {
             if (!tracer.isIdle()) tracer.replicaAnswered(request.id(), answer);
             attestations.answer(relay, request, answer).ifPresent(this::voteReceived);
         } else {
-            Outcome part = longOutputs.inParts(request, answer, slot.programs, requests.now());
+            NodeOutcome part = longOutputs.inParts(request, answer, slot.programs, requests.now());
             replicaAnswered(relay, request.id(), outputs.limited(request, part, requests.now()));
         }
     }

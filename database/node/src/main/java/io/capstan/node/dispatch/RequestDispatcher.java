@@ -1,5 +1,7 @@
 package io.capstan.node.dispatch;
 
+import io.capstan.core.compat.RefusalWords;
+import io.capstan.core.compat.ReleasedCatalogRows;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -7,7 +9,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.Keyring;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.Envelope;
@@ -194,10 +196,15 @@ public final class RequestDispatcher implements RouterContext {
         return ofReplicas.sweep() || waitsAtNode;
     }
 
-    void send(NodeId to, RequestId id, Outcome answer) {
+    void send(NodeId to, RequestId id, NodeOutcome answer) {
         stripes.checkHost();
-        Outcome outcome = to.isClient() ? NodeNameRewriter.rewrite(answer, catalog) : answer;
+        NodeOutcome outcome = to.isClient() ? forClient(answer) : answer;
         if (!to.isClient() || !local.answer(to, id, outcome)) messages.sendOutcome(to, id, outcome);
+    }
+
+    private NodeOutcome forClient(NodeOutcome answer) {
+        NodeOutcome complete = RefusalWords.received(answer, catalog.clusterVersion());
+        return NodeNameRewriter.rewrite(ReleasedCatalogRows.forClient(complete), catalog);
     }
 
     void markReached(ActorAddress replica, CoverageMark mark) {
@@ -244,7 +251,7 @@ public final class RequestDispatcher implements RouterContext {
     /// Encodes the request only once.
     @Override
     public void askAll(List<NodeId> nodes, Request request) {
-        Envelope envelope = MessageSender.envelopeOf(request, now.hybrid());
+        Envelope envelope = messages.envelopeOf(request, now.hybrid());
         for (NodeId node : nodes) {
             if (!tracer.isIdle()) tracer.replicaAsked(request.id(), node);
             if (node.equals(self)) ofReplicas.offer(request);
@@ -267,23 +274,31 @@ public final class RequestDispatcher implements RouterContext {
 
     /// Returns the router's outcome to the origin.
     @Override
-    public void deliver(NodeId origin, RequestId id, Outcome outcome) {
+    public void deliver(NodeId origin, RequestId id, NodeOutcome outcome) {
         if (!tracer.isIdle()) tracer.originAnswered(id, outcome);
         if (!origin.equals(self)) {
             send(origin, id, outcome);
             return;
         }
         ActorSlot<?> caller = callers.remove(id);
-        if (caller != null) caller.offer(new ActorInput.CallAnswered<>(id, outcome));
+        if (caller == null) return;
+        // The coordinator writes a refusal into the logs of shards, as the reason of an abort.
+        boolean isLogged = caller.equals(actors.coordinatorSlot);
+        caller.offer(
+                new ActorInput.CallAnswered<>(
+                        id,
+                        isLogged
+                                ? RefusalWords.toSend(outcome, catalog.clusterVersion())
+                                : outcome));
     }
 
     @Override
-    public Outcome permitted(Request request, Outcome outcome) {
+    public NodeOutcome permitted(Request request, NodeOutcome outcome) {
         return ofClients.permitted(request, outcome);
     }
 
     @Override
-    public void finished(Request request, long begunNanos, Outcome outcome) {
+    public void finished(Request request, long begunNanos, NodeOutcome outcome) {
         ofClients.finished(request, begunNanos, outcome);
     }
 }

@@ -4,6 +4,7 @@ import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
@@ -66,7 +67,7 @@ public final class Feeds implements HostPart {
 
     /// A new poll waits at the replica.
     public void requested(ReplicaSlot<?> slot, RequestId id, FeedPoll poll, CurrentTime now) {
-        Optional<Outcome> refusal = ShardFeed.refusal(slot, poll, now);
+        Optional<NodeOutcome> refusal = ShardFeed.refusal(slot, poll, now);
         if (refusal.isPresent()) {
             slot.answer(id, refusal.get(), outcomes);
             return;
@@ -93,7 +94,7 @@ public final class Feeds implements HostPart {
 
     /// A replica has answered a request. Returns whether that was a [proof][ResolvedTime]. The
     /// polls that wait for a proof share its failure, and so find the new leader.
-    public boolean takesOutcome(ReplicaSlot<?> slot, RequestId id, Outcome outcome) {
+    public boolean takesOutcome(ReplicaSlot<?> slot, RequestId id, NodeOutcome outcome) {
         if (!id.client().equals(proofs)) return false;
         ShardFeed shard = shards.get(slot);
         if (shard == null) return true;
@@ -128,7 +129,7 @@ public final class Feeds implements HostPart {
             return;
         }
         keepRecentChanges(shard);
-        Optional<Outcome> outcome = shard.step(waiting, now);
+        Optional<NodeOutcome> outcome = shard.step(waiting, now);
         if (outcome.isPresent()) answer(waiting, outcome.get());
         else if (waiting.timeToProve != null && !shard.resolved.isProving())
             shard.resolved.prove(
@@ -141,7 +142,7 @@ public final class Feeds implements HostPart {
         shard.slot.store.rows().changes().keepRecent(Math.min(share, pages));
     }
 
-    private void answer(WaitingPoll waiting, Outcome outcome) {
+    private void answer(WaitingPoll waiting, NodeOutcome outcome) {
         remove(waiting);
         waiting.shard.slot.answer(waiting.id, outcome, outcomes);
     }

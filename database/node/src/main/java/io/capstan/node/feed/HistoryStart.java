@@ -5,7 +5,8 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedSpan;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.LostHistory;
@@ -21,13 +22,13 @@ record HistoryStart(Catalog catalog, TableId table) {
     }
 
     /// Why a reader cannot continue from these spans; empty if it can.
-    Optional<Outcome> refusal(List<FeedSpan> spans, HybridTime now) {
+    Optional<NodeOutcome> refusal(List<FeedSpan> spans, HybridTime now) {
         // This node's catalog or clock is behind, and a feed that started here would be refused
         // later.
         if (catalog.copies().into(table).filter(TableCopy::isRunning).isPresent()
                 || time().isAfter(now))
             return Optional.of(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.SHARD_MOVED,
                             "table " + name() + " was just copied or recovered; retry"));
         for (FeedSpan span : spans)
@@ -36,8 +37,8 @@ record HistoryStart(Catalog catalog, TableId table) {
         return Optional.empty();
     }
 
-    private Outcome tooEarly() {
-        return new Outcome.Refused(
+    private NodeOutcome tooEarly() {
+        return new Refusal(
                 ErrorCode.FEED_BEHIND,
                 "the history of table "
                         + name()

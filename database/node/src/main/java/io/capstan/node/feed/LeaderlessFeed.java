@@ -12,8 +12,10 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FeedSpan;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.shard.Position;
@@ -48,21 +50,21 @@ final class LeaderlessFeed {
     }
 
     /// After this code the router asks another replica without a pause.
-    static Optional<Outcome> refusal(ReplicaSlot<?> slot, FeedPoll poll) {
+    static Optional<NodeOutcome> refusal(ReplicaSlot<?> slot, FeedPoll poll) {
         if (poll.withPrevious())
             return Optional.of(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.FEED_UNSUPPORTED,
                             "a table without one order of writes has no previous rows; watch it without them"));
         if (slot.protocol().status().role() == ReplicaRole.QUORUM_MEMBER) return Optional.empty();
         return Optional.of(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.LEVEL_UNPROVEN,
                         "a replica of " + slot.shard() + " does not have all rows; retry"));
     }
 
     /// A refusal, or an outcome with the next page.
-    Outcome read(FeedPoll poll, List<FeedSpan> spans, HybridTime now) {
+    NodeOutcome read(FeedPoll poll, List<FeedSpan> spans, HybridTime now) {
         Optional<HybridTime> complete = slot.protocol().completeUntil(slot.store.appliedIndex());
         long ageMillis = slot.policy().versionAge().toMillis();
         // The replicas of an idle shard send nothing, and the reader would seem to fall behind.
@@ -78,13 +80,13 @@ final class LeaderlessFeed {
                             poll,
                             spans,
                             new MergedChanges.Knowledge(now, complete, keptSince(now, ageMillis)));
-            Outcome outcome =
+            NodeOutcome outcome =
                     changes.read(page ->
                             new Outcome.Done(page, slot.shard(), NO_POSITION, HybridTime.ZERO));
             changes.uncheckedKey().ifPresent(key -> readForNobody(key, now.plusMillis(ageMillis)));
             return outcome;
         } catch (MalformedDataException e) {
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.MALFORMED,
                     "the feed's cursor is invalid: "
                             + e.getMessage()

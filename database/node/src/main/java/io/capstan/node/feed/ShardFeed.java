@@ -11,7 +11,9 @@ import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.FeedPage;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FeedSpan;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
@@ -62,7 +64,7 @@ final class ShardFeed {
     }
 
     /// Why the replica does not take the poll; empty if it does.
-    static Optional<Outcome> refusal(ReplicaSlot<?> slot, FeedPoll poll, CurrentTime now) {
+    static Optional<NodeOutcome> refusal(ReplicaSlot<?> slot, FeedPoll poll, CurrentTime now) {
         Optional<String> obstacle = FeedSupport.obstacle(slot.policy());
         if (obstacle.isPresent())
             return refused(ErrorCode.FEED_UNSUPPORTED, "the table has no feed: " + obstacle.get());
@@ -83,9 +85,9 @@ final class ShardFeed {
 
     /// The poll's answer; empty if it has to wait for changes, or for the proof of its
     /// [time][WaitingPoll#timeToProve].
-    Optional<Outcome> step(WaitingPoll waiting, CurrentTime now) {
+    Optional<NodeOutcome> step(WaitingPoll waiting, CurrentTime now) {
         KeyRange bounds = slot.store.descriptor().range();
-        Optional<Outcome> refusal =
+        Optional<NodeOutcome> refusal =
                 slot.store
                         .refusalOfAll()
                         .or(() ->
@@ -108,9 +110,9 @@ final class ShardFeed {
         return read(waiting, isDue, now);
     }
 
-    private Optional<Outcome> readMerged(
+    private Optional<NodeOutcome> readMerged(
             WaitingPoll waiting, List<FeedSpan> spans, boolean isDue, CurrentTime now) {
-        Outcome outcome = leaderless.read(waiting.poll, spans, now.hybrid());
+        NodeOutcome outcome = leaderless.read(waiting.poll, spans, now.hybrid());
         if (!(outcome instanceof Outcome.Done done && done.result() instanceof FeedPage page))
             return Optional.of(outcome);
         examined += page.hasMore() ? MergedChanges.MAX_VISITED : page.changes().size();
@@ -125,7 +127,7 @@ final class ShardFeed {
         return spans.stream().map(span -> span.withTime(time)).toList();
     }
 
-    private Optional<Outcome> read(WaitingPoll waiting, boolean isDue, CurrentTime now) {
+    private Optional<NodeOutcome> read(WaitingPoll waiting, boolean isDue, CurrentTime now) {
         HybridTime earliest = FeedSpans.earliest(waiting.spans);
         if (!slot.participant().hasVersionsSince(earliest)) return behind(earliest, now);
         ShardChanges.Step step =
@@ -145,7 +147,7 @@ final class ShardFeed {
                 : Optional.empty();
     }
 
-    private Optional<Outcome> behind(HybridTime time, CurrentTime now) {
+    private Optional<NodeOutcome> behind(HybridTime time, CurrentTime now) {
         String table =
                 catalog.table(slot.store.descriptor().table()).map(TableEntry::name).orElse("?");
         return refused(
@@ -160,7 +162,7 @@ final class ShardFeed {
     }
 
     /// The answer's stamp is that of its latest change, for sessions and for commit wait.
-    private Optional<Outcome> page(
+    private Optional<NodeOutcome> page(
             WaitingPoll waiting, List<FeedChange> changes, List<FeedSpan> spans, boolean hasMore) {
         HybridTime stamp = HybridTime.ZERO;
         for (FeedChange change : changes) stamp = HybridTime.max(stamp, change.time());
@@ -190,7 +192,7 @@ final class ShardFeed {
                 .toList();
     }
 
-    private static Optional<Outcome> refused(ErrorCode code, String message) {
-        return Optional.of(new Outcome.Refused(code, message));
+    private static Optional<NodeOutcome> refused(ErrorCode code, String message) {
+        return Optional.of(new Refusal(code, message));
     }
 }

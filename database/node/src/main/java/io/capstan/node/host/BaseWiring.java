@@ -86,7 +86,7 @@ final class BaseWiring {
         outgoing =
                 new OutgoingFrames(
                         ports.network(), links, identity.cluster(), self, identity.incarnation());
-        sender = new MessageSender(outgoing);
+        sender = new MessageSender(outgoing, catalog::clusterVersion);
         local = new LocalRequests(identity.cluster(), clock.hybrid());
         tracer = new RequestTracer(self, observer, sender);
         reads = new ReaderJobs(ports.readers(), stripes);

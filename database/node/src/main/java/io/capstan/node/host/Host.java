@@ -6,7 +6,7 @@ import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.request.Result;
@@ -333,7 +333,7 @@ public final class Host {
     }
 
     /// Answers a request that was passed on; call it between turns.
-    public void answer(RequestId id, Outcome outcome) {
+    public void answer(RequestId id, NodeOutcome outcome) {
         if (!lifecycle.isServing()) return;
         requests.ofNode().answered(new ActorOutbox.Reply(id, outcome));
         hasUnsentAnswers = true;

@@ -3,6 +3,7 @@ package io.capstan.node.host;
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadSize;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.ShardDescriptor;
@@ -82,7 +83,7 @@ final class IncomingMoves implements TargetDisk, HostPart {
         toAsk.clear();
     }
 
-    private void answered(long job, Outcome answer) {
+    private void answered(long job, NodeOutcome answer) {
         long bytes =
                 answer instanceof Outcome.Done done && done.result() instanceof Result.Rows size
                         ? size.rows().stream().mapToLong(row -> row.value().longAt(0)).sum()

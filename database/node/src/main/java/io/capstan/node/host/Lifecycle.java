@@ -2,7 +2,7 @@ package io.capstan.node.host;
 
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.port.Disk;
 import io.capstan.node.actor.HostObserver;
@@ -139,10 +139,9 @@ final class Lifecycle {
     }
 
     /// What clients hear while the node does not serve.
-    Outcome.Refused refusal() {
+    Refusal refusal() {
         if (catalog.isRemoved(self)) return RemovedNodeNotice.refusal(name);
         String state = isExcluded() ? " is shutting down" : " is still starting";
-        return new Outcome.Refused(
-                ErrorCode.NODE_STOPS, name + state + "; connect to another node");
+        return new Refusal(ErrorCode.NODE_STOPS, name + state + "; connect to another node");
     }
 }

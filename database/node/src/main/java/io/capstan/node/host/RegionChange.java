@@ -21,7 +21,8 @@ record RegionChange(Catalog catalog, NodeId self, Locality next) {
                 .flatMap(shard -> catalog.table(shard.table()).stream())
                 .filter(table ->
                         new QuorumSizes(table.policy()).hasLocalQuorum()
-                                || (!former.isEmpty() && table.policy().has(Trait.REQUEST_QUORUMS)))
+                                || (!former.isEmpty()
+                                        && catalog.protocol(table).has(Trait.REQUEST_QUORUMS)))
                 .findFirst()
                 .map(table ->
                         "this node had "

@@ -10,11 +10,13 @@ import io.capstan.core.attest.Statement;
 import io.capstan.core.attest.VoterAnswer;
 import io.capstan.core.attest.VoterAnswerCodec;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.compat.RefusalWords;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.keys.Keyring;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -104,7 +106,7 @@ public final class Attestations {
     private boolean isAllowed(NodeId client, Optional<ClientId> session, TableId id, Rule rule) {
         TableEntry table = catalog.table(id).orElse(null);
         return table != null
-                && table.policy().has(Trait.BYZANTINE)
+                && catalog.protocol(table).has(Trait.BYZANTINE)
                 && rule.allows(client, session, table);
     }
 
@@ -158,7 +160,12 @@ public final class Attestations {
             network.accept(
                     answer.client(),
                     new Attestation(answer.id(), voter, answer.clientMac()).toEnvelope());
-        Vote vote = new Vote(voter, answer.id(), statement, answer.outcome());
+        Vote vote =
+                new Vote(
+                        voter,
+                        answer.id(),
+                        statement,
+                        RefusalWords.received(answer.outcome(), catalog.clusterVersion()));
         lies.check(vote);
         return vote;
     }
@@ -169,7 +176,7 @@ public final class Attestations {
     ///
     /// `request` must be the one that the replica has worked on. A router can send two under one
     /// id, and must not get the outcome of one attested for the other.
-    public Optional<Vote> answer(NodeId router, Request request, Outcome outcome) {
+    public Optional<Vote> answer(NodeId router, Request request, NodeOutcome outcome) {
         Statement statement = Statement.of(request, outcome);
         Bytes data = statement.bytes();
         SessionKeys.Known known =
@@ -180,7 +187,12 @@ public final class Attestations {
                 router.equals(self) ? Bytes.EMPTY : keyring.mac(router, data).orElse(Bytes.EMPTY);
         VoterAnswer answer =
                 new VoterAnswer(
-                        request.id(), statement.question(), outcome, mac, client, clientMac);
+                        request.id(),
+                        statement.question(),
+                        RefusalWords.toSend(outcome, catalog.clusterVersion()),
+                        mac,
+                        client,
+                        clientMac);
         if (router.equals(self)) return Optional.of(accept(self, statement, answer));
         if (!mac.isEmpty()) network.accept(router, answer.toEnvelope());
         return Optional.empty();

@@ -103,7 +103,8 @@ public final class NodeKeys implements HostPart {
                         || changed.get().stream().anyMatch(key -> !CatalogKeys.isShard(key));
         changesSeen = catalog.changes();
         return mayBeNew
-                && catalog.tables().stream().anyMatch(table -> table.policy().has(Trait.BYZANTINE));
+                && catalog.tables().stream()
+                        .anyMatch(table -> catalog.protocol(table).has(Trait.BYZANTINE));
     }
 
     private void write(long nowNanos) {

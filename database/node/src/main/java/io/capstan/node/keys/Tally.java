@@ -5,7 +5,9 @@ import io.capstan.core.attest.Statement;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
@@ -52,7 +54,7 @@ public final class Tally {
     public boolean add(Vote vote) {
         boolean isVerdict =
                 (vote.outcome() instanceof Outcome.Done done && done.shard().equals(shard))
-                        || vote.outcome() instanceof Outcome.Refused;
+                        || vote.outcome() instanceof Refusal;
         if (!isVerdict
                 || !vote.statement().question().equals(question)
                 || !voters.contains(vote.voter())) return false;
@@ -61,7 +63,7 @@ public final class Tally {
     }
 
     /// The outcome of this vote, if enough others are equal to it.
-    public Optional<Outcome> agreement(Vote vote) {
+    public Optional<NodeOutcome> agreement(Vote vote) {
         List<Vote> equal = new ArrayList<>(votes.size());
         for (Vote other : votes.values()) if (areEqual(vote, other)) equal.add(other);
         if (equal.size() < Statement.quorum(voters.size())) return Optional.empty();
@@ -85,7 +87,7 @@ public final class Tally {
     }
 
     /// A liar must not put a time of the future into the caller's session.
-    private static Outcome earliest(List<Vote> equal) {
+    private static NodeOutcome earliest(List<Vote> equal) {
         return equal.stream()
                 .map(vote -> (Outcome.Done) vote.outcome())
                 .min(

@@ -3,39 +3,44 @@ package io.capstan.node.message;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
-import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.compat.OutcomeSupplements;
+import io.capstan.core.compat.RefusalWords;
+import io.capstan.core.compat.ReleasedRequests;
+import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.Network.Priority;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
-import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.LeaderHint;
 import io.capstan.core.wire.LeaderHintCodec;
 import io.capstan.core.wire.OutcomeCodec;
-import io.capstan.core.wire.ReadPositionCodec;
 import io.capstan.core.wire.RequestCodec;
 import io.capstan.core.wire.RequestIdCodec;
-import io.capstan.core.wire.RowExpiries;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.node.identity.BootstrapCodec;
 import io.capstan.node.identity.BootstrapMessage;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Sends requests, outcomes and bootstrap answers to nodes and clients.
 public final class MessageSender {
     /// The outcome of a request.
-    public record RequestOutcome(RequestId id, Outcome outcome) {}
+    public record RequestOutcome(RequestId id, NodeOutcome outcome) {}
 
     private final OutgoingFrames outgoing;
+    private final ClusterVersion version;
+    private final List<Envelope> supplements = new ArrayList<>();
     private final WireWriter scratch = new WireWriter(1024);
 
-    public MessageSender(OutgoingFrames frame) {
+    public MessageSender(OutgoingFrames frame, ClusterVersion version) {
+        this.version = version;
         this.outgoing = frame;
     }
 
@@ -43,7 +48,7 @@ public final class MessageSender {
         send(to, envelopeOf(request, now));
     }
 
-    public static Envelope envelopeOf(Request request, HybridTime now) {
+    public Envelope envelopeOf(Request request, HybridTime now) {
         long remaining = request.tag().expiry().millis() - now.millis();
         return new Envelope(
                 Envelope.REQUEST,
@@ -53,34 +58,18 @@ public final class MessageSender {
                 request.epoch(),
                 request.trace(),
                 Math.max(1, remaining),
-                RequestCodec.INSTANCE.encode(request));
+                RequestCodec.INSTANCE.encode(ReleasedRequests.toSend(request, version.active())));
     }
 
-    public void sendOutcome(NodeId to, RequestId id, Outcome outcome) {
-        if (to.isClient()
-                && outcome instanceof Outcome.Done done
-                && done.position().position() instanceof Position.CausalPast) {
-            var standIn = new ReadPosition(Position.CausalPast.STAND_IN, done.position().time());
-            sendOutcome(to, id, done.withPosition(standIn));
-            scratch.clear();
-            ReadPositionCodec.INSTANCE.write(done.position(), scratch);
-            send(to, Envelope.ofNode(Envelope.CAUSAL_PAST, scratch.bytes()));
-            return;
-        }
-        if (to.isClient()
-                && outcome instanceof Outcome.Done done
-                && RowExpiries.occurIn(done.result())) {
-            sendOutcome(to, id, done.withResult(RowExpiries.removeFrom(done.result())));
-            scratch.clear();
-            RowExpiries.write(done.result(), scratch);
-            outgoing.add(
-                    to, Priority.DATA, Envelope.ofNode(Envelope.ROW_EXPIRIES, scratch.bytes()));
-            return;
-        }
+    public void sendOutcome(NodeId to, RequestId id, NodeOutcome outcome) {
+        int active = version.active();
+        NodeOutcome sent = RefusalWords.toSend(outcome, active);
         scratch.clear();
         RequestIdCodec.INSTANCE.write(id, scratch);
-        OutcomeCodec.INSTANCE.write(outcome, scratch);
-        send(to, Envelope.OUTCOME, ShardId.NONE, 0, TraceContext.NONE, 0, scratch.bytes());
+        OutcomeCodec.INSTANCE.write(
+                to.isClient() ? OutcomeSupplements.split(sent, supplements) : sent, scratch);
+        send(to, Envelope.OUTCOME, ShardId.NONE, active, TraceContext.NONE, 0, scratch.bytes());
+        while (!supplements.isEmpty()) send(to, supplements.removeFirst());
     }
 
     public void send(NodeId to, Envelope envelope) {
@@ -117,12 +106,12 @@ public final class MessageSender {
         send(node.id(), Envelope.REMOVED, ShardId.NONE, 0, TraceContext.NONE, 0, body);
     }
 
-    public static RequestOutcome decodeOutcome(Bytes body) {
-        WireReader in = new WireReader(body);
+    public static RequestOutcome decodeOutcome(Envelope envelope) {
+        WireReader in = new WireReader(envelope.body());
         RequestId id = RequestIdCodec.INSTANCE.read(in);
-        Outcome outcome = OutcomeCodec.INSTANCE.read(in);
+        NodeOutcome outcome = OutcomeCodec.INSTANCE.read(in);
         in.requireEnd();
-        return new RequestOutcome(id, outcome);
+        return new RequestOutcome(id, RefusalWords.received(outcome, envelope.epoch()));
     }
 
     private void send(

@@ -5,6 +5,7 @@ import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.port.Network;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.wire.RequestMarks;
@@ -94,7 +95,7 @@ public final class OverloadProtection implements AdmissionGate, HostPart {
     }
 
     @Override
-    public void finished(Request request, Outcome outcome, long begunNanos, CurrentTime now) {
+    public void finished(Request request, NodeOutcome outcome, long begunNanos, CurrentTime now) {
         admission.finished(
                 request, outcome instanceof Outcome.Done, begunNanos, now.monotonicNanos());
     }

@@ -4,7 +4,7 @@ import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.overload.admission.LaneKind;
 import io.capstan.overload.admission.ShedReason;
@@ -22,12 +22,12 @@ final class RefusalCounts {
     record Cause(TableId table, LaneKind kind, ShedReason reason, @Nullable RateLimit limit) {}
 
     private static final class Count {
-        final Outcome.Refused refusal;
+        final Refusal refusal;
         long thisSecond;
         long latestPerSecond;
         int quietSeconds;
 
-        Count(Outcome.Refused refusal) {
+        Count(Refusal refusal) {
             this.refusal = refusal;
         }
     }
@@ -42,7 +42,7 @@ final class RefusalCounts {
         this.catalog = catalog;
     }
 
-    Outcome.Refused count(Cause cause) {
+    Refusal count(Cause cause) {
         Count count = recent.get(cause);
         if (count == null) {
             count = new Count(refusal(cause));
@@ -86,9 +86,9 @@ final class RefusalCounts {
                 Math.max(count.latestPerSecond, count.thisSecond));
     }
 
-    private Outcome.Refused refusal(Cause cause) {
+    private Refusal refusal(Cause cause) {
         if (cause.limit != null)
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.RATE_LIMITED,
                     cause.limit.subject()
                             + " is limited to "
@@ -100,7 +100,7 @@ final class RefusalCounts {
                     case DEADLINE -> "could not begin the request before its deadline";
                     case MEMORY -> "has no memory for more waiting requests";
                 };
-        return new Outcome.Refused(
+        return new Refusal(
                 ErrorCode.OVERLOADED,
                 node + " " + why + " for table '" + nameOf(cause.table) + "'; send fewer");
     }

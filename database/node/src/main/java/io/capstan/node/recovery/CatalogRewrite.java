@@ -11,7 +11,7 @@ import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.ReleasedCatalogRows;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
@@ -167,6 +167,8 @@ final class CatalogRewrite {
     }
 
     private void put(TableEntry table) {
-        rows.put(CatalogKeys.table(table.name()), TableEntryCodec.INSTANCE.encode(table));
+        rows.put(
+                CatalogKeys.table(table.name()),
+                ReleasedCatalogRows.toStore(table, old::clusterVersion));
     }
 }

@@ -6,6 +6,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
@@ -144,7 +145,7 @@ final class FolderDraft {
         SortedMap<Bytes, Bytes> rows = new TreeMap<>();
         Bytes after = Bytes.EMPTY;
         do {
-            Outcome answer =
+            NodeOutcome answer =
                     system.read(new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, Query.MAX_ROWS, after));
             Result.Rows page = (Result.Rows) ((Outcome.Done) answer).result();
             for (Row row : page.rows()) rows.put(row.key(), row.value());

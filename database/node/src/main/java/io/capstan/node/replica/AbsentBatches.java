@@ -21,7 +21,7 @@ public record AbsentBatches(NodeId self, Catalog catalog, Function<NodeId, Durat
         TableEntry table = catalog.table(id).orElse(null);
         if (table == null
                 || !table.name().startsWith(SQL_PREFIX)
-                || !table.policy().keepsPrefixes()) return false;
+                || !catalog.protocol(table).keepsPrefixes()) return false;
         List<NodeId> away =
                 catalog.nodes().stream()
                         .map(NodeEntry::id)

@@ -3,7 +3,7 @@ package io.capstan.node.replica;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
@@ -158,9 +158,9 @@ final class ColdRows {
     }
 
     /// The same for a scan. No turn counts the bytes of those that have waited, so they are few.
-    Optional<Outcome> read(Query.Scan scan, Runnable again) {
+    Optional<NodeOutcome> read(Query.Scan scan, Runnable again) {
         if (waitingScans >= MAX_WAITING_SCANS) return Optional.of(context.read(scan));
-        Optional<Outcome> page =
+        Optional<NodeOutcome> page =
                 context.readOrFetch(
                         () -> context.read(scan),
                         cold -> cold.fetch(scan),

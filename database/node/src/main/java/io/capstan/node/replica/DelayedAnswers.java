@@ -5,6 +5,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
@@ -42,7 +43,7 @@ public final class DelayedAnswers {
 
     private record DelayedRead(RequestId id, HybridTime expiry, ReplicaEvidence evidence) {}
 
-    private record DelayedOutcome(RequestId id, HybridTime stamp, Outcome outcome) {}
+    private record DelayedOutcome(RequestId id, HybridTime stamp, NodeOutcome outcome) {}
 
     private final ReplicaSlot<?> slot;
     private final Context context;
@@ -87,7 +88,8 @@ public final class DelayedAnswers {
     /// Replicas that may lie order a read through the log, which advances it. Their answers would
     /// differ if each waited by its own clock.
     private boolean hasOwnStamp(Request read) {
-        return slot.policy.has(Trait.BYZANTINE) && read.level() instanceof Consistency.Linearizable;
+        return slot.tableProtocol().has(Trait.BYZANTINE)
+                && read.level() instanceof Consistency.Linearizable;
     }
 
     private HybridTime lastPassedExpiry(Outcome.Done done) {
@@ -99,7 +101,7 @@ public final class DelayedAnswers {
         return last;
     }
 
-    private static Outcome withoutExpired(Outcome.Done done, HybridTime time) {
+    private static NodeOutcome withoutExpired(Outcome.Done done, HybridTime time) {
         Result.Rows found = (Result.Rows) done.result();
         List<Row> live = found.rows().stream().filter(row -> !row.isExpiredAt(time)).toList();
         return done.withResult(new Result.Rows(live, found.continuation()));

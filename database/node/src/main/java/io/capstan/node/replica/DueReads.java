@@ -1,5 +1,6 @@
 package io.capstan.node.replica;
 
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -57,7 +58,7 @@ public final class DueReads {
         return !postponed.isEmpty();
     }
 
-    static long bytesOf(Outcome outcome) {
+    static long bytesOf(NodeOutcome outcome) {
         if (!(outcome instanceof Outcome.Done done)) return 0;
         List<Row> rows =
                 switch (done.result()) {

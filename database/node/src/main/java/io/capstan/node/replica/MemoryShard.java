@@ -5,7 +5,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.policy.MemoryOptions;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.log.EmptyState;
@@ -77,7 +77,7 @@ final class MemoryShard {
     }
 
     /// Why the leader does not take this request; null if it does.
-    Outcome.@Nullable Refused refusal(Request request) {
+    @Nullable Refusal refusal(Request request) {
         if (!(request.operation() instanceof Command command)) return null;
         HybridTime begun = command.tag().startTime();
         // The nodes' own commands have no start time.
@@ -105,7 +105,7 @@ final class MemoryShard {
         return freesSpace ? null : refusalIfFull();
     }
 
-    private Outcome.@Nullable Refused refusalIfFull() {
+    private @Nullable Refusal refusalIfFull() {
         long beyond = store.liveBytes() - limits.rowBytes();
         if (beyond <= 0 || !slot.leads()) return null;
         if (limits.eviction() == MemoryOptions.Eviction.NONE)
@@ -117,8 +117,8 @@ final class MemoryShard {
                 : null;
     }
 
-    private Outcome.Refused refused(ErrorCode code, String why) {
-        return new Outcome.Refused(code, "shard " + slot.shard() + " of this memory table " + why);
+    private Refusal refused(ErrorCode code, String why) {
+        return new Refusal(code, "shard " + slot.shard() + " of this memory table " + why);
     }
 
     /// Writes what was applied, and makes room for it among the old versions.

@@ -6,6 +6,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
@@ -113,7 +114,7 @@ public final class ReplicaFences {
             if (request.operation() instanceof Query)
                 slot.send(
                         request.id(),
-                        new Outcome.Refused(
+                        new Refusal(
                                 ErrorCode.SHARD_MOVED,
                                 slot.shard() + " is switching to a copy; retry"),
                         outcomes);
@@ -128,7 +129,7 @@ public final class ReplicaFences {
 
     private static boolean isAtRest(ReplicaSlot<?> slot, HybridTime since) {
         if (!slot.protocol().isSettledSince(since)) return false;
-        if (!slot.policy.has(Trait.TRANSACTIONS)) return true;
+        if (!slot.tableProtocol().has(Trait.TRANSACTIONS)) return true;
         ActorStatus status = slot.protocol().status();
         TransactionStateMachine transactions = slot.store.transactions();
         return !status.lacksLeader()

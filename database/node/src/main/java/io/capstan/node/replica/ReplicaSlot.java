@@ -2,6 +2,7 @@ package io.capstan.node.replica;
 
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -11,8 +12,10 @@ import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.EpochPositions;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionResult;
@@ -59,18 +62,18 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaSlot<M extends Message> {
     /// Receives the outcomes of requests.
     public interface OutcomeReceiver {
-        void replicaAnswered(NodeId origin, RequestId id, Outcome outcome);
+        void replicaAnswered(NodeId origin, RequestId id, NodeOutcome outcome);
 
         /// `request` is the one that has waited at `slot`.
         default void replicaAnswered(
-                ReplicaSlot<?> slot, NodeId origin, Request request, Outcome outcome) {
+                ReplicaSlot<?> slot, NodeId origin, Request request, NodeOutcome outcome) {
             replicaAnswered(origin, request.id(), outcome);
         }
     }
 
     /// Is notified of every applied entry.
     public interface ApplyListener {
-        void stepApplied(ReplicaSlot<?> slot, Step step, @Nullable Outcome outcome);
+        void stepApplied(ReplicaSlot<?> slot, Step step, @Nullable NodeOutcome outcome);
 
         /// `parent` is applying a split. Returns whether this node takes a replica of `right`.
         boolean takeRightHalf(ReplicaSlot<?> parent, ShardDescriptor right);
@@ -89,6 +92,8 @@ public final class ReplicaSlot<M extends Message> {
 
     /// The policy that the replica uses, and the stage of a change that it comes from.
     TablePolicy policy;
+
+    private TableProtocol protocol;
 
     @Nullable PolicyChange policyChange;
 
@@ -144,6 +149,7 @@ public final class ReplicaSlot<M extends Message> {
         this.programs = programs;
         this.mayHaveLostRecordsOf = mayHaveLostRecordsOf;
         this.policy = policy;
+        protocol = TableProtocol.of(policy);
         this.actor = actor;
         this.store = store;
         activeDescriptor = store.descriptor();
@@ -175,7 +181,7 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     /// Why a memory table does not take the request; null if it does, and for other tables.
-    public @Nullable Outcome memoryRefusal(Request request) {
+    public @Nullable NodeOutcome memoryRefusal(Request request) {
         return memory == null ? null : memory.refusal(request);
     }
 
@@ -194,6 +200,7 @@ public final class ReplicaSlot<M extends Message> {
 
     void policyChanged(PolicyChange change) {
         policy = change.replicaPolicy();
+        protocol = TableProtocol.of(policy);
         policyChange = change;
         actor.offer(new ActorInput.PolicyChanged<>(change));
     }
@@ -317,9 +324,9 @@ public final class ReplicaSlot<M extends Message> {
         for (Step step = nextStep(); step != null; step = nextStep()) {
             long bytesBefore = store.pendingBytes() + readBytes;
             // The answers of replicas that may lie are compared, so they must come from one state.
-            if (!queries.isEmpty() && policy.has(Trait.BYZANTINE))
+            if (!queries.isEmpty() && protocol.has(Trait.BYZANTINE))
                 answerDueQueries(Long.MAX_VALUE, outcomes);
-            Outcome outcome;
+            NodeOutcome outcome;
             try {
                 outcome = apply(step, listener);
             } catch (Invariant.Violation | MalformedDataException e) {
@@ -360,7 +367,7 @@ public final class ReplicaSlot<M extends Message> {
         return waits || coldRows().runsAhead(steps.peek(), resumeSteps) ? null : steps.poll();
     }
 
-    private void commandApplied(Step.Apply apply, Outcome outcome, OutcomeReceiver outcomes) {
+    private void commandApplied(Step.Apply apply, NodeOutcome outcome, OutcomeReceiver outcomes) {
         RequestId id = apply.command().tag().id();
         WaitingRequests.WaitingRequest entry = waiting.get(id);
         if (entry == null || !isAnsweredHere(apply.command())) return;
@@ -376,7 +383,7 @@ public final class ReplicaSlot<M extends Message> {
         return !(command instanceof Command.Merge);
     }
 
-    private @Nullable Outcome apply(Step step, ApplyListener listener) {
+    private @Nullable NodeOutcome apply(Step step, ApplyListener listener) {
         switch (step) {
             case Step.Apply a -> {
                 return store.apply(a.index(), a.term(), a.stamp(), a.command(), programs);
@@ -433,12 +440,12 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     /// Answers a plain query from the current state.
-    public Outcome read(Query query) {
-        if (query instanceof Query.Scan scan && policy.has(Trait.BYZANTINE))
+    public NodeOutcome read(Query query) {
+        if (query instanceof Query.Scan scan && protocol.has(Trait.BYZANTINE))
             return store.readAlike(scan);
         if (!(query instanceof Query.Digest digest)) return store.read(query);
         if (digest.at().compareTo(digestsSince) < 0)
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.LEVEL_UNAVAILABLE,
                     actor.address
                             + " keeps old versions only since "
@@ -446,14 +453,14 @@ public final class ReplicaSlot<M extends Message> {
                             + "; ask for a later time than "
                             + digest.at());
         if (store.hasPending())
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.DISK_STALLED,
                     "the store at " + actor.address + " is behind; try again");
         return store.read(digest);
     }
 
     private void answer(
-            RequestId id, Outcome outcome, ReplicaEvidence evidence, OutcomeReceiver outcomes) {
+            RequestId id, NodeOutcome outcome, ReplicaEvidence evidence, OutcomeReceiver outcomes) {
 
         answer(
                 id,
@@ -463,10 +470,10 @@ public final class ReplicaSlot<M extends Message> {
 
     /// Sends every origin of the request its outcome, now or [later][DelayedAnswers]; there may be
     /// none.
-    public void answer(RequestId id, Outcome unmarked, OutcomeReceiver outcomes) {
+    public void answer(RequestId id, NodeOutcome unmarked, OutcomeReceiver outcomes) {
         readBytes += DueReads.bytesOf(unmarked);
-        Outcome outcome =
-                policy.has(Trait.LOSSY_FAILOVER)
+        NodeOutcome outcome =
+                protocol.has(Trait.LOSSY_FAILOVER)
                         ? EpochPositions.mark(unmarked, store.appliedTerm(), store.appliedIndex())
                         : participant().withBoundsVersion(unmarked);
         if (outcome instanceof Outcome.Done done && delayedAnswers().concerns(done)) {
@@ -477,7 +484,7 @@ public final class ReplicaSlot<M extends Message> {
         }
     }
 
-    void send(RequestId id, Outcome outcome, OutcomeReceiver outcomes) {
+    void send(RequestId id, NodeOutcome outcome, OutcomeReceiver outcomes) {
         WaitingRequests.WaitingRequest entry = waiting.remove(id);
         if (entry == null) return;
         for (NodeId origin : entry.origins)
@@ -566,7 +573,7 @@ public final class ReplicaSlot<M extends Message> {
 
     void answerQuery(RequestId id, ReplicaEvidence evidence, OutcomeReceiver outcomes) {
         // The answers of replicas that may lie must come from one state.
-        answerQuery(id, evidence, outcomes, !policy.has(Trait.BYZANTINE));
+        answerQuery(id, evidence, outcomes, !protocol.has(Trait.BYZANTINE));
     }
 
     private void answerQuery(
@@ -574,7 +581,7 @@ public final class ReplicaSlot<M extends Message> {
         WaitingRequests.WaitingRequest entry = waiting.get(id);
         // The client may have abandoned the query and reused its number for a command.
         if (entry == null || !(entry.request.operation() instanceof Query query)) return;
-        Outcome outcome;
+        NodeOutcome outcome;
         try {
             if (participant().takesQuery(entry.request, query, evidence)) return;
             outcome =
@@ -599,7 +606,7 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     /// Answers all waiting requests with one outcome, because the replica has stopped.
-    public void answerAll(Outcome outcome, OutcomeReceiver outcomes) {
+    public void answerAll(NodeOutcome outcome, OutcomeReceiver outcomes) {
         steps.clear();
         queries.clear();
         rowReads.clear();
@@ -610,5 +617,9 @@ public final class ReplicaSlot<M extends Message> {
 
     public TablePolicy policy() {
         return policy;
+    }
+
+    public TableProtocol tableProtocol() {
+        return protocol;
     }
 }

@@ -365,7 +365,8 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     private void sendDescriptor(ShardDescriptor row) {
         ReplicaSlot<?> slot = running(row.shard());
         if (slot != null
-                && (slot.store.mergesConcurrentWrites() || slot.policy.has(Trait.BYZANTINE))
+                && (slot.store.mergesConcurrentWrites()
+                        || slot.tableProtocol().has(Trait.BYZANTINE))
                 && slot.activeDescriptor.epoch() < row.epoch())
             slot.actor.offer(new ActorInput.DescriptorChanged<>(row));
     }

@@ -2,8 +2,10 @@ package io.capstan.node.replica;
 
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.trace.TraceContext;
@@ -113,7 +115,7 @@ public final class RequestTracer {
             report(known.routerTrace, TraceStage.HEARD, self, from.toString());
     }
 
-    public void originAnswered(RequestId id, Outcome outcome) {
+    public void originAnswered(RequestId id, NodeOutcome outcome) {
         TracedRequest known = requests.get(id);
         if (known == null || known.routerTrace.isNone()) return;
         report(known.routerTrace, TraceStage.REPLIED, self, describe(outcome));
@@ -186,7 +188,7 @@ public final class RequestTracer {
     }
 
     /// An entry was applied. Call it only when not idle.
-    public void entryApplied(ReplicaSlot<?> slot, RequestId id, Outcome outcome) {
+    public void entryApplied(ReplicaSlot<?> slot, RequestId id, NodeOutcome outcome) {
         TracedRequest known = findAt(id, slot.actor.address);
         if (known == null) return;
         report(known.replicaTrace, TraceStage.APPLIED, known.replica, describe(outcome));
@@ -194,7 +196,7 @@ public final class RequestTracer {
     }
 
     /// A local replica, or the node if it has none, answers the router.
-    public void replicaAnswered(RequestId id, Outcome outcome) {
+    public void replicaAnswered(RequestId id, NodeOutcome outcome) {
         TracedRequest known = requests.get(id);
         if (known == null || known.replicaTrace.isNone() || !known.isLeader) return;
         report(known.replicaTrace, TraceStage.ANSWERED, known.replica, describe(outcome));
@@ -235,10 +237,10 @@ public final class RequestTracer {
         observer.traceStageReached(trace, stage, where, detail);
     }
 
-    private static String describe(Outcome outcome) {
+    private static String describe(NodeOutcome outcome) {
         return switch (outcome) {
             case Outcome.Done _ -> "done";
-            case Outcome.Refused refused -> "refused " + refused.code();
+            case Refusal refused -> "refused " + refused.code();
             case Outcome.Redirected redirected -> "redirected to " + redirected.leader();
             case Outcome.Unknown _ -> "unknown";
         };

@@ -4,7 +4,8 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.AdminOperation.ChangeShard;
 import io.capstan.core.request.AdminOperation.FindMiddleKey;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -84,7 +85,7 @@ final class ShardChangeGate {
                             () -> submit(request, step));
     }
 
-    private Outcome afterEpoch(ShardChange change, boolean frozenByStep) {
+    private NodeOutcome afterEpoch(ShardChange change, boolean frozenByStep) {
         HybridTime stamp = slot.store.appliedStamp();
         return switch (change) {
             case ShardChange.Split _, ShardChange.Merge _ ->
@@ -108,7 +109,7 @@ final class ShardChangeGate {
         return change instanceof ShardChange.Split split ? split.boundary() : Bytes.EMPTY;
     }
 
-    private Optional<Outcome> refusal(ChangeShard step) {
+    private Optional<NodeOutcome> refusal(ChangeShard step) {
         ShardStore store = slot.store;
         if (store.descriptor().epoch() < step.expectedEpoch()
                 || store.splitsAndMerges().awaitsWrite())
@@ -129,7 +130,7 @@ final class ShardChangeGate {
         };
     }
 
-    private Optional<Outcome> refusal(ShardChange.Split split) {
+    private Optional<NodeOutcome> refusal(ShardChange.Split split) {
         KeyRange range = slot.store.descriptor().range();
         if (!range.contains(split.boundary()) || range.from().equals(split.boundary()))
             return Optional.of(impossible("cannot be divided at " + split.boundary()));
@@ -143,7 +144,7 @@ final class ShardChangeGate {
         return Optional.empty();
     }
 
-    private Outcome frozenState() {
+    private NodeOutcome frozenState() {
         if (slot.store.hasPending()) return busy("has not written its frozen state yet");
         return slot.store
                 .splitsAndMerges()
@@ -152,16 +153,16 @@ final class ShardChangeGate {
                 .orElseGet(this::rightTooLarge);
     }
 
-    private Outcome answerWith(Bytes value) {
+    private NodeOutcome answerWith(Bytes value) {
         Row row = new Row(Bytes.ofLong(slot.shard().value()), value, slot.store.appliedStamp());
         return context.done(new Result.Rows(List.of(row), Bytes.EMPTY), row.version());
     }
 
-    private Outcome rightTooLarge() {
+    private NodeOutcome rightTooLarge() {
         return tooLarge("right", SplitsAndMerges.MAX_MERGE_BYTES);
     }
 
-    private Outcome tooLarge(String side, long limit) {
+    private NodeOutcome tooLarge(String side, long limit) {
         return impossible(
                 "is too large for the "
                         + side
@@ -170,12 +171,11 @@ final class ShardChangeGate {
                         + " MiB including old versions of rows");
     }
 
-    private Outcome busy(String why) {
-        return new Outcome.Refused(
-                ErrorCode.MEMBER_CHANGE_REFUSED, "shard " + slot.shard() + " " + why);
+    private NodeOutcome busy(String why) {
+        return new Refusal(ErrorCode.MEMBER_CHANGE_REFUSED, "shard " + slot.shard() + " " + why);
     }
 
-    private Outcome impossible(String why) {
-        return new Outcome.Refused(ErrorCode.ALTER_REFUSED, "shard " + slot.shard() + " " + why);
+    private NodeOutcome impossible(String why) {
+        return new Refusal(ErrorCode.ALTER_REFUSED, "shard " + slot.shard() + " " + why);
     }
 }

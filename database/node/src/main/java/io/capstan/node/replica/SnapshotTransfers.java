@@ -119,7 +119,7 @@ public final class SnapshotTransfers {
     public void readChunk(
             ReplicaSlot<?> slot, FetchRequest.Chunk wanted, Consumer<FetchResult> then) {
         if (slot.memory != null) then.accept(store.memory.chunk(slot.memory, wanted));
-        else if (slot.policy.has(Trait.BYZANTINE))
+        else if (slot.tableProtocol().has(Trait.BYZANTINE))
             source.canonicalChunk(slot.shard(), wanted.index(), wanted.number(), nowNanos)
                     .start(readers, then);
         else

@@ -1,8 +1,8 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
@@ -38,7 +38,7 @@ final class TransactionDrain {
             Request request,
             Bytes firstLeavingKey,
             Runnable whenDrained,
-            Function<String, Outcome> refusal,
+            Function<String, NodeOutcome> refusal,
             long endNanos) {}
 
     private final ReplicaSlot<?> slot;
@@ -60,7 +60,7 @@ final class TransactionDrain {
             Request request,
             Bytes firstLeavingKey,
             Runnable whenDrained,
-            Function<String, Outcome> refusal) {
+            Function<String, NodeOutcome> refusal) {
         stuck.retainAll(blockers(firstLeavingKey));
         if (running != null || !stuck.isEmpty()) {
             context.answer(request, refusal.apply(waitsFor()));
@@ -124,7 +124,7 @@ final class TransactionDrain {
                 || request.operation() instanceof TransactionCommand.Stage;
     }
 
-    private static Optional<Attempt> attemptOf(Operation operation) {
+    private static Optional<Attempt> attemptOf(NodeOperation operation) {
         if (operation instanceof TransactionCommand.Prepare prepare)
             return Optional.of(prepare.attempt());
         if (operation instanceof TransactionCommand.Stage stage)

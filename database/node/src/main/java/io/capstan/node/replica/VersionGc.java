@@ -129,7 +129,7 @@ public final class VersionGc implements HostPart {
     private boolean lacksHorizon(ReplicaSlot<?> slot) {
         return version.allows(Feature.GC_HORIZON)
                 && slot.memory == null
-                && slot.policy().has(Trait.TRANSACTIONS)
+                && slot.tableProtocol().has(Trait.TRANSACTIONS)
                 && slot.store.rows().gcHorizon().isEmpty();
     }
 

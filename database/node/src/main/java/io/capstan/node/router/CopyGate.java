@@ -8,8 +8,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
@@ -42,7 +41,7 @@ public record CopyGate(Catalog catalog) {
     private static final RowsToRead NO_ROWS = new RowsToRead.Recheck(List.of(), List.of());
 
     /// Why the router must not send the request. `CAP-1104` means that this will soon change.
-    Optional<Outcome.Refused> refusal(Request request) {
+    Optional<Refusal> refusal(Request request) {
         if (catalog.copies().isEmpty()) return Optional.empty();
         TableId table =
                 catalog.shard(request.shard()).map(ShardDescriptor::table).orElse(request.table());
@@ -51,7 +50,7 @@ public record CopyGate(Catalog catalog) {
     }
 
     /// The refusal for a table that a copy has replaced.
-    public Optional<Outcome.Refused> replaced(TableId table) {
+    public Optional<Refusal> replaced(TableId table) {
         return catalog.copies()
                 .from(table)
                 .filter(copy -> copy.stage() == TableCopy.Stage.SWITCHED)
@@ -59,12 +58,12 @@ public record CopyGate(Catalog catalog) {
     }
 
     /// Why the replica with this state must not get the request.
-    public Optional<Outcome.Refused> refusalAtReplica(ShardStore replica, Request request) {
+    public Optional<Refusal> refusalAtReplica(ShardStore replica, Request request) {
         TableId table = replica.descriptor().table();
-        Optional<Outcome.Refused> fenced = ofSource(table, request.operation());
+        Optional<Refusal> fenced = ofSource(table, request.operation());
         // The router then fetches the catalog, and gives the real reason.
         if (fenced.isPresent())
-            return Optional.of(new Outcome.Refused(ErrorCode.SHARD_MOVED, fenced.get().message()));
+            return Optional.of(new Refusal(ErrorCode.SHARD_MOVED, fenced.get().message()));
         if (replica.mergesConcurrentWrites() || !isWeakRead(request)) return Optional.empty();
         // The copy wrote old values under new stamps, so a closed time proves nothing about them.
         return catalog.copies()
@@ -72,7 +71,7 @@ public record CopyGate(Catalog catalog) {
                 .filter(copy ->
                         copy.isRunning() || copy.completeAt().isAfter(replica.appliedStamp()))
                 .map(copy ->
-                        new Outcome.Refused(
+                        new Refusal(
                                 ErrorCode.LEVEL_UNPROVEN,
                                 "a replica of table '"
                                         + copy.target().name()
@@ -87,7 +86,7 @@ public record CopyGate(Catalog catalog) {
     }
 
     /// Whether a fence stops the operation.
-    public static boolean usesRows(Operation operation) {
+    public static boolean usesRows(NodeOperation operation) {
         return operation instanceof Query.Get
                 || ProgramCall.of(operation) != null
                 || operation instanceof Query.Scan
@@ -100,7 +99,7 @@ public record CopyGate(Catalog catalog) {
                 || operation instanceof TransactionCommand.Prepare;
     }
 
-    private Optional<Outcome.Refused> ofSource(TableId table, Operation operation) {
+    private Optional<Refusal> ofSource(TableId table, NodeOperation operation) {
         return replaced(table)
                 .or(() -> ofFence(table, operation))
                 .or(() ->
@@ -112,7 +111,7 @@ public record CopyGate(Catalog catalog) {
                                 .map(copy -> switching(copy, operation)));
     }
 
-    private Optional<Outcome.Refused> ofFence(TableId table, Operation operation) {
+    private Optional<Refusal> ofFence(TableId table, NodeOperation operation) {
         TableFence.Stage stage = catalog.copies().fenceOf(table);
         if (!stage.includes(
                         operation instanceof Query
@@ -128,8 +127,8 @@ public record CopyGate(Catalog catalog) {
                         "ALTER TABLE is switching the table to another policy; retry");
     }
 
-    private static Optional<Outcome.Refused> ofTarget(TableCopy copy, Request request) {
-        Operation operation = request.operation();
+    private static Optional<Refusal> ofTarget(TableCopy copy, Request request) {
+        NodeOperation operation = request.operation();
         if (copy.isRunning())
             // A client that knows this id may have read a newer catalog than this node.
             return (request.origin().isClient()
@@ -166,8 +165,8 @@ public record CopyGate(Catalog catalog) {
     }
 
     /// The step of a commit must not wait: the switch waits for the parts that it has prepared.
-    private static Outcome.Refused switching(TableCopy copy, Operation operation) {
-        return new Outcome.Refused(
+    private static Refusal switching(TableCopy copy, NodeOperation operation) {
+        return new Refusal(
                 operation instanceof TransactionCommand
                         ? ErrorCode.COMMIT_INTERRUPTED
                         : ErrorCode.SHARD_MOVED,

@@ -7,9 +7,10 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
+import io.capstan.core.request.ServiceCall;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.ShardDescriptor;
@@ -25,7 +26,7 @@ final class NamedShards {
     /// Whether the shard that took over in a merge answers in place of the named one. It has the
     /// outcomes and unfinished commits of both. Rows are not sent on: whoever divided them must do
     /// that again, or two requests for two shards would look like one that was repeated.
-    static boolean followsMerges(Operation operation) {
+    static boolean followsMerges(NodeOperation operation) {
         return switch (operation) {
             case TransactionCommand.Prepare _,
                     TransactionCommand.Stage _,
@@ -33,19 +34,19 @@ final class NamedShards {
                     TransactionQuery.Read _ ->
                     false;
             case TransactionCommand _, TransactionQuery _ -> true;
-            case Command _, Query _, CommitRequest _, AdminOperation _ -> false;
+            case Command _, Query _, CommitRequest _, AdminOperation _, ServiceCall _ -> false;
         };
     }
 
     /// Whether the shard still has the rows that the operation names.
-    static boolean holdsRowsOf(ShardDescriptor shard, Operation operation) {
+    static boolean holdsRowsOf(ShardDescriptor shard, NodeOperation operation) {
         if (BoundsVersion.of(shard) == 0) return true;
         return switch (operation) {
             case TransactionCommand step -> holds(shard, step.keys(), step.rows().pageReads());
             case Command command -> holds(shard, command.keys(), List.of());
             case Query.Get get -> holds(shard, get.keys(), List.of());
             case TransactionQuery.Read read -> holds(shard, read.target());
-            case Query _, CommitRequest _, AdminOperation _ -> true;
+            case Query _, CommitRequest _, AdminOperation _, ServiceCall _ -> true;
         };
     }
 
@@ -69,8 +70,8 @@ final class NamedShards {
         return true;
     }
 
-    static Outcome.Refused moved(ShardId shard) {
-        return new Outcome.Refused(
+    static Refusal moved(ShardId shard) {
+        return new Refusal(
                 ErrorCode.SHARD_MOVED,
                 "shard "
                         + shard

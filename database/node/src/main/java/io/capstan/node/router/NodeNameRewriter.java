@@ -1,6 +1,7 @@
 package io.capstan.node.router;
 
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.node.catalog.Catalog;
@@ -10,17 +11,14 @@ import io.capstan.node.catalog.Catalog;
 public final class NodeNameRewriter {
     private NodeNameRewriter() {}
 
-    public static Outcome rewrite(Outcome outcome, Catalog catalog) {
-        return switch (outcome) {
-            case Outcome.Refused(var code, String message) ->
-                    new Outcome.Refused(code, rewrite(message, catalog));
-            case Outcome.Unknown(String reason) -> new Outcome.Unknown(rewrite(reason, catalog));
-            case Outcome.Done done
-                    when done.result()
-                            instanceof TransactionResult.Aborted(var code, String message) ->
-                    done.withResult(new TransactionResult.Aborted(code, rewrite(message, catalog)));
-            case Outcome.Done _, Outcome.Redirected _ -> outcome;
-        };
+    public static NodeOutcome rewrite(NodeOutcome outcome, Catalog catalog) {
+        if (outcome instanceof Outcome.Done done
+                && !(done.result() instanceof TransactionResult.Aborted)) return done;
+        return outcome instanceof Outcome.Unknown(String reason)
+                ? new Outcome.Unknown(rewrite(reason, catalog))
+                : NodeOutcome.mapRefusal(
+                        outcome,
+                        refusal -> refusal.withMessage(rewrite(refusal.message(), catalog)));
     }
 
     private static String rewrite(String text, Catalog catalog) {

@@ -1,13 +1,13 @@
 package io.capstan.node.router;
 
-import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.program.ShardPrograms;
@@ -19,26 +19,25 @@ import java.util.Optional;
 public final class ProgramValidator {
     private ProgramValidator() {}
 
-    static Optional<Outcome.Refused> versionRefusal(
-            ProgramCall call, TableId table, Catalog catalog) {
+    static Optional<Refusal> versionRefusal(ProgramCall call, TableId table, Catalog catalog) {
         Feature needed = ShardPrograms.featureOf(call.kind());
         return needed.since() <= Feature.MEMORY_PROGRAMS.since()
                         && catalog.table(table)
-                                .filter(its -> its.policy().has(Trait.IN_MEMORY))
+                                .filter(its -> catalog.protocol(its).has(Trait.IN_MEMORY))
                                 .isPresent()
                 ? catalog.versionRefusal(
                         Feature.MEMORY_PROGRAMS, "a shard program on a memory table")
                 : catalog.versionRefusal(needed, "this shard program");
     }
 
-    public static Optional<Outcome.Refused> refusal(
-            ProgramCall call, ShardDescriptor shard, TablePolicy policy, ShardPrograms known) {
+    public static Optional<Refusal> refusal(
+            ProgramCall call, ShardDescriptor shard, TableProtocol protocol, ShardPrograms known) {
         if (known.find(call.kind()).isEmpty())
             return refused(
                     "there is no shard program "
                             + call.kind()
                             + "; check the versions of client and nodes");
-        if (!policy.runsPrograms() || shard.shard().equals(ShardId.SYSTEM))
+        if (!protocol.runsPrograms() || shard.shard().equals(ShardId.SYSTEM))
             return refused(
                     "shard "
                             + shard.shard()
@@ -51,7 +50,7 @@ public final class ProgramValidator {
         return Optional.empty();
     }
 
-    private static Optional<Outcome.Refused> refused(String message) {
-        return Optional.of(new Outcome.Refused(ErrorCode.MALFORMED, message));
+    private static Optional<Refusal> refused(String message) {
+        return Optional.of(new Refusal(ErrorCode.MALFORMED, message));
     }
 }

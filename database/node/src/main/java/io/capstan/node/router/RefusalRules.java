@@ -6,8 +6,10 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RefusalCertainty;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
@@ -34,7 +36,7 @@ final class RefusalRules {
     }
 
     /// Returns the refusal only if it holds for every attempt, else unknown.
-    static Outcome truthfulOutcome(RoutedRequest each, Outcome.Refused refused) {
+    static NodeOutcome truthfulOutcome(RoutedRequest each, Refusal refused) {
         // These describe the shard as it is now, and their callers look at it again anyway.
         if (refused.code() == ErrorCode.MEMBER_CHANGE_REFUSED
                 || refused.code() == ErrorCode.TRANSFER_REFUSED) return refused;
@@ -47,8 +49,8 @@ final class RefusalRules {
                         + refused.message());
     }
 
-    static Outcome.Refused breakerOpen(ShardId shard, NodeId node) {
-        return new Outcome.Refused(
+    static Refusal breakerOpen(ShardId shard, NodeId node) {
+        return new Refusal(
                 ErrorCode.NO_LEADER,
                 node
                         + " is alive but has stopped answering requests for shard "
@@ -64,10 +66,11 @@ final class RefusalRules {
                 && nowNanos - each.startNanos >= each.deadlineNanos - nowNanos;
     }
 
-    static Outcome noMajority(ShardDescriptor shard, Catalog catalog, Predicate<NodeId> isAlive) {
+    static NodeOutcome noMajority(
+            ShardDescriptor shard, Catalog catalog, Predicate<NodeId> isAlive) {
         String table = catalog.table(shard.table()).map(TableEntry::name).orElse("(dropped)");
         var silent = shard.members().stream().map(Member::node).filter(isAlive.negate()).toList();
-        return new Outcome.Refused(
+        return new Refusal(
                 ErrorCode.NO_QUORUM,
                 String.format(
                         Locale.ROOT,
@@ -78,12 +81,12 @@ final class RefusalRules {
     }
 
     /// The outcome of a request whose deadline has passed.
-    static Outcome atDeadline(RoutedRequest each) {
+    static NodeOutcome atDeadline(RoutedRequest each) {
         if (each.lastRefusal != null) return truthfulOutcome(each, each.lastRefusal);
         if (needsLevelProof(each.request)) return unproven(each);
         return truthfulOutcome(
                 each,
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.NO_LEADER,
                         "no replica of "
                                 + (each.shard == null ? "its shard" : each.shard.shard())
@@ -99,8 +102,8 @@ final class RefusalRules {
                 && !(request.level() instanceof Consistency.Eventual);
     }
 
-    private static Outcome unproven(RoutedRequest each) {
-        return new Outcome.Refused(
+    private static NodeOutcome unproven(RoutedRequest each) {
+        return new Refusal(
                 ErrorCode.LEVEL_UNPROVEN,
                 "no replica of "
                         + (each.shard == null ? "its shard" : each.shard.shard())
@@ -112,17 +115,17 @@ final class RefusalRules {
     }
 
     /// Replicas advise a weaker level without knowing the table's present `consistency_floor`.
-    static Outcome withinFloor(Outcome outcome, @Nullable ShardDescriptor shard, Catalog catalog) {
-        if (shard == null || !(outcome instanceof Outcome.Refused(ErrorCode code, String message)))
-            return outcome;
+    static NodeOutcome withinFloor(
+            NodeOutcome outcome, @Nullable ShardDescriptor shard, Catalog catalog) {
+        if (shard == null || !(outcome instanceof Refusal refusal)) return outcome;
         boolean forbidsEventual =
                 catalog.table(shard.table())
                         .flatMap(table -> table.policy().floor())
                         .filter(floor -> !floor.equals(Consistency.EVENTUAL))
                         .isPresent();
         return forbidsEventual
-                ? new Outcome.Refused(
-                        code, message.replace(", or read with consistency=eventual", ""))
+                ? refusal.withMessage(
+                        refusal.message().replace(", or read with consistency=eventual", ""))
                 : outcome;
     }
 }

@@ -7,7 +7,6 @@ import io.capstan.core.locality.LocalMajority;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
@@ -38,7 +37,7 @@ final class ReplicaSelector {
     }
 
     /// Why no member may be asked; empty if one may.
-    Optional<Outcome.Refused> refusal(Request request, ShardDescriptor shard) {
+    Optional<Refusal> refusal(Request request, ShardDescriptor shard) {
         if (!isLocal(request, shard)) return Optional.empty();
         LocalMajority local = localMajority(shard);
         if (!local.members().isEmpty()) return Optional.empty();

@@ -22,7 +22,6 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
@@ -40,8 +39,8 @@ import java.util.Optional;
 /// Checks a client's request before it is routed. Refuses what is too large, what only nodes may
 /// write, and what the table cannot answer at the requested level. Never weakens a request.
 public final class RequestValidator {
-    public static final Outcome.Refused NO_CELLS =
-            new Outcome.Refused(
+    public static final Refusal NO_CELLS =
+            new Refusal(
                     ErrorCode.MALFORMED,
                     "a slice reads a partition of a table with conflict=cells; name one, or scan");
 
@@ -55,11 +54,11 @@ public final class RequestValidator {
 
     /// Why the request is refused; empty if it is valid, or if this node does not know the table
     /// yet (the router then finds it out).
-    public static Optional<Outcome.Refused> refusal(Request request, Catalog catalog) {
-        Optional<Outcome.Refused> tooLarge = RequestLimits.refusal(request.operation());
+    public static Optional<Refusal> refusal(Request request, Catalog catalog) {
+        Optional<Refusal> tooLarge = RequestLimits.refusal(request.operation());
         if (tooLarge.isPresent()) return tooLarge;
         if (request.operation().isTransactional()) {
-            Optional<Outcome.Refused> unsupported = TransactionValidator.refusal(request, catalog);
+            Optional<Refusal> unsupported = TransactionValidator.refusal(request, catalog);
             if (unsupported.isPresent()) return unsupported;
         }
         if (request.operation() instanceof Command command
@@ -78,34 +77,33 @@ public final class RequestValidator {
                     "clients cannot write the system table; use commands such as capstan"
                             + " table create, or write to another table");
         if (request.operation() instanceof Command command && hasExpiringPut(command)) {
-            Optional<Outcome.Refused> tooEarly =
+            Optional<Refusal> tooEarly =
                     catalog.versionRefusal(Feature.ROW_EXPIRY, "a row's own expiry");
             if (tooEarly.isPresent()) return tooEarly;
         }
         ProgramCall call = ProgramCall.of(request.operation());
         if (call != null) {
-            Optional<Outcome.Refused> tooEarly =
+            Optional<Refusal> tooEarly =
                     ProgramValidator.versionRefusal(call, request.table(), catalog);
             if (tooEarly.isPresent()) return tooEarly;
         }
         if (request.operation() instanceof Query.Slice) {
-            Optional<Outcome.Refused> tooEarly = catalog.versionRefusal(Feature.CELLS, "a slice");
+            Optional<Refusal> tooEarly = catalog.versionRefusal(Feature.CELLS, "a slice");
             if (tooEarly.isPresent()) return tooEarly;
         }
         if (request.operation() instanceof FeedPoll poll)
             return pollRefusal(request, poll, catalog);
-        Optional<Outcome.Refused> miscounted =
+        Optional<Refusal> miscounted =
                 catalog.table(request.table())
-                        .flatMap(table -> replicaCountRefusal(table, request));
+                        .flatMap(table -> replicaCountRefusal(catalog, table, request));
         if (miscounted.isPresent()) return miscounted;
         if (request.replicaCount().isLocal()) {
-            Optional<Outcome.Refused> tooEarly =
-                    catalog.versionRefusal(Feature.REGIONS, "local_majority");
+            Optional<Refusal> tooEarly = catalog.versionRefusal(Feature.REGIONS, "local_majority");
             if (tooEarly.isPresent()) return tooEarly;
         }
         if (request.operation() instanceof Command.ConditionalWrite operation)
             return catalog.table(request.table())
-                    .flatMap(table -> contextRefusal(table, operation));
+                    .flatMap(table -> contextRefusal(catalog, table, operation));
         if (request.operation()
                 instanceof AdminOperation.ChangeMembers(long _, List<MemberChange> changes))
             return removedNodeRefusal(changes, catalog);
@@ -114,7 +112,7 @@ public final class RequestValidator {
                         && !(request.operation() instanceof Query.Digest);
         if (!atALevel) return Optional.empty();
         if (SessionPositions.isSessionRead(request)) {
-            Optional<Outcome.Refused> lost =
+            Optional<Refusal> lost =
                     new LostHistory(catalog).refusal(request.table(), request.token());
             if (lost.isPresent()) return lost;
         }
@@ -122,8 +120,7 @@ public final class RequestValidator {
                 .flatMap(table -> levelRefusal(table, request, catalog));
     }
 
-    private static Optional<Outcome.Refused> pollRefusal(
-            Request request, FeedPoll poll, Catalog catalog) {
+    private static Optional<Refusal> pollRefusal(Request request, FeedPoll poll, Catalog catalog) {
         if (!request.shard().isNone())
             return Refusal.refused(
                     ErrorCode.MALFORMED, "a poll of a feed names no shard; leave it out");
@@ -151,7 +148,7 @@ public final class RequestValidator {
 
     /// Why the request's expiry is refused; empty if it is valid. The shard keeps the request's
     /// result until its expiry, so the expiry must be bounded.
-    public static Optional<Outcome.Refused> expiryRefusal(Request request, HybridTime now) {
+    public static Optional<Refusal> expiryRefusal(Request request, HybridTime now) {
         long ahead = request.tag().expiry().millis() - now.millis();
         if (ahead <= RequestLimits.MAX_LIFE.toMillis()) return Optional.empty();
         return Refusal.refused(
@@ -164,7 +161,7 @@ public final class RequestValidator {
     }
 
     /// A replica on a removed node would never be created.
-    private static Optional<Outcome.Refused> removedNodeRefusal(
+    private static Optional<Refusal> removedNodeRefusal(
             List<MemberChange> changes, Catalog catalog) {
         for (MemberChange change : changes) {
             NodeId node =
@@ -186,11 +183,11 @@ public final class RequestValidator {
 
     /// A table with a single order of writes always uses a majority, whatever a request says. A
     /// client that asks for all replicas must not believe that it gets them.
-    private static Optional<Outcome.Refused> replicaCountRefusal(
-            TableEntry table, Request request) {
+    private static Optional<Refusal> replicaCountRefusal(
+            Catalog catalog, TableEntry table, Request request) {
 
         if (request.replicaCount().equals(ReplicaCount.AS_TABLE)
-                || table.policy().has(Trait.REQUEST_QUORUMS)) return Optional.empty();
+                || catalog.protocol(table).has(Trait.REQUEST_QUORUMS)) return Optional.empty();
         return Refusal.refused(
                 ErrorCode.LEVEL_UNAVAILABLE,
                 "table "
@@ -204,8 +201,8 @@ public final class RequestValidator {
 
     /// A context only matters where a row can have several values. A client that sends one
     /// elsewhere believes that it cannot overwrite unseen values, and that would be wrong.
-    private static Optional<Outcome.Refused> contextRefusal(
-            TableEntry table, Command.ConditionalWrite operation) {
+    private static Optional<Refusal> contextRefusal(
+            Catalog catalog, TableEntry table, Command.ConditionalWrite operation) {
         boolean keepsSeveral =
                 table.policy().quorum().filter(q -> q.conflict() != ConflictRule.LWW).isPresent();
         if (keepsSeveral
@@ -213,7 +210,7 @@ public final class RequestValidator {
                         .allMatch(m ->
                                 m.context().isEmpty()
                                         || (FreeingPuts.isDeclared(m)
-                                                && table.policy().has(Trait.ONE_ORDER))))
+                                                && catalog.protocol(table).has(Trait.ONE_ORDER))))
             return Optional.empty();
         return Refusal.refused(
                 ErrorCode.CONTEXT_REFUSED,
@@ -224,19 +221,19 @@ public final class RequestValidator {
                         + " conflict=siblings");
     }
 
-    private static Optional<Outcome.Refused> levelRefusal(
+    private static Optional<Refusal> levelRefusal(
             TableEntry table, Request request, Catalog catalog) {
         return catalog.guarantees(table.id())
                 .flatMap(its -> refusal(its.checkLevel(table.name(), request.level())));
     }
 
-    private static Optional<Outcome.Refused> refusal(LevelCheck levelCheck) {
+    private static Optional<Refusal> refusal(LevelCheck levelCheck) {
         return switch (levelCheck) {
             case LevelCheck.Allowed _ -> Optional.empty();
             case LevelCheck.BelowFloor(String message) ->
-                    Optional.of(new Outcome.Refused(ErrorCode.BELOW_FLOOR, message));
+                    Optional.of(new Refusal(ErrorCode.BELOW_FLOOR, message));
             case LevelCheck.Unsupported(String message) ->
-                    Optional.of(new Outcome.Refused(ErrorCode.LEVEL_UNAVAILABLE, message));
+                    Optional.of(new Refusal(ErrorCode.LEVEL_UNAVAILABLE, message));
         };
     }
 }

@@ -4,6 +4,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.overload.RetryBudget;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.overload.CircuitBreaker;
@@ -59,7 +60,7 @@ final class RetryLimits {
     }
 
     /// Also an answer that comes too late for its request shows that the peer works.
-    void answered(NodeId from, Outcome outcome) {
+    void answered(NodeId from, NodeOutcome outcome) {
         if (outcome instanceof Outcome.Done) budget.succeeded();
         Peer peer = peers.isEmpty() ? null : peers.get(from);
         if (peer != null) peer.reset();

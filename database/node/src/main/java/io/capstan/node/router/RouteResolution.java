@@ -13,9 +13,10 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.ServiceCall;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
@@ -30,19 +31,19 @@ sealed interface RouteResolution {
     record Found(ShardDescriptor shard) implements RouteResolution {}
 
     /// Not in this catalog; a newer one may have it.
-    record NotInCatalog(Outcome.Refused refusal) implements RouteResolution {}
+    record NotInCatalog(Refusal refusal) implements RouteResolution {}
 
     /// The request is invalid, or was made for bounds that its shard no longer has.
-    record Invalid(Outcome.Refused refusal) implements RouteResolution {}
+    record Invalid(Refusal refusal) implements RouteResolution {}
 
     /// The table is switching to its copy, which takes a moment.
-    record Fenced(Outcome.Refused refusal) implements RouteResolution {}
+    record Fenced(Refusal refusal) implements RouteResolution {}
 
     /// A split has put the keys into several shards, so the request needs a transaction.
     record Divided(ShardId first) implements RouteResolution {}
 
     static RouteResolution resolve(Request request, Catalog catalog) {
-        Outcome.Refused ofCopy = new CopyGate(catalog).refusal(request).orElse(null);
+        Refusal ofCopy = new CopyGate(catalog).refusal(request).orElse(null);
         if (ofCopy != null)
             return ofCopy.code() == ErrorCode.SHARD_MOVED
                     ? new Fenced(ofCopy)
@@ -67,11 +68,11 @@ sealed interface RouteResolution {
             case Command command -> resolveKeys(command.keys(), request, shards, catalog);
             case Query.Digest ignored ->
                     new Invalid(
-                            new Outcome.Refused(
+                            new Refusal(
                                     ErrorCode.MALFORMED, "a digest request must name its shard"));
-            case AdminOperation _, TransactionQuery _, CommitRequest _ ->
+            case AdminOperation _, ServiceCall _, TransactionQuery _, CommitRequest _ ->
                     new Invalid(
-                            new Outcome.Refused(
+                            new Refusal(
                                     ErrorCode.MALFORMED,
                                     "an operation on a shard must name the shard"));
         };
@@ -92,7 +93,7 @@ sealed interface RouteResolution {
             return resolveReplica(known.get(), digest.replica(), catalog);
         if (known.isPresent()) return new Found(known.get());
         return new NotInCatalog(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.SHARD_MOVED,
                         "shard "
                                 + shard
@@ -111,7 +112,7 @@ sealed interface RouteResolution {
             ShardDescriptor shard, ReplicaId replica, Catalog catalog) {
         if (shard.nodeOf(replica).isPresent()) return new Found(shard);
         return new NotInCatalog(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.SHARD_MOVED,
                         "shard "
                                 + shard.shard()
@@ -142,8 +143,7 @@ sealed interface RouteResolution {
             Catalog catalog) {
         if (keys.isEmpty())
             return new Invalid(
-                    new Outcome.Refused(
-                            ErrorCode.MALFORMED, "the request has no key; name at least one"));
+                    new Refusal(ErrorCode.MALFORMED, "the request has no key; name at least one"));
         Partitioning partitioning = shards.values().iterator().next().partitioning();
         RouteResolution first =
                 resolveRoutingKey(partitioning.routingKey(keys.getFirst()), request, catalog);
@@ -169,7 +169,7 @@ sealed interface RouteResolution {
         Optional<ShardDescriptor> shard = catalog.shardAt(request.table(), routingKey);
         if (shard.isPresent()) return new Found(shard.get());
         return new NotInCatalog(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.SHARD_MOVED,
                         "no shard of table "
                                 + catalog.table(request.table())
@@ -180,8 +180,8 @@ sealed interface RouteResolution {
                                 + "; try again"));
     }
 
-    private static Outcome.Refused severalShards(Bytes one, Bytes other) {
-        return new Outcome.Refused(
+    private static Refusal severalShards(Bytes one, Bytes other) {
+        return new Refusal(
                 ErrorCode.SEVERAL_SHARDS,
                 "keys "
                         + one
@@ -191,13 +191,13 @@ sealed interface RouteResolution {
                         + " split the request");
     }
 
-    private static Outcome.Refused unknownTable(Request request, Catalog catalog) {
+    private static Refusal unknownTable(Request request, Catalog catalog) {
         String known =
                 catalog.tables().stream()
                         .map(TableEntry::name)
                         .limit(8)
                         .collect(Collectors.joining(", "));
-        return new Outcome.Refused(
+        return new Refusal(
                 ErrorCode.UNKNOWN_TABLE,
                 "there is no table "
                         + request.table()

@@ -4,10 +4,10 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.scan.MultiShardScan;
@@ -43,7 +43,7 @@ final class RoutedRequest {
     /// The shard's presumed leader when the last attempt was sent.
     NodeId leaderAtAttempt = NodeId.NONE;
 
-    Outcome.@Nullable Refused lastRefusal;
+    @Nullable Refusal lastRefusal;
     @Nullable MultiShardScan scan;
     boolean mayHaveWritten;
 
@@ -72,7 +72,7 @@ final class RoutedRequest {
         origins.add(request.origin());
     }
 
-    private static long bytes(Operation operation) {
+    private static long bytes(NodeOperation operation) {
         if (operation instanceof TransactionCommand step) return step.rows().bytes();
         long bytes = 0;
         if (operation instanceof Command.ConditionalWrite write)

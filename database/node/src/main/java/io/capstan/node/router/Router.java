@@ -13,8 +13,10 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.scan.MultiShardScan;
@@ -160,7 +162,7 @@ public final class Router implements HostPart {
     }
 
     /// The answer of a replica, or of the node that should have one, to an attempt.
-    public void answered(CurrentTime now, NodeId from, RequestId id, Outcome outcome) {
+    public void answered(CurrentTime now, NodeId from, RequestId id, NodeOutcome outcome) {
         limits.answered(from, outcome);
         RoutedRequest asked = pending.get(id);
         if (asked == null || asked.shard == null) return;
@@ -172,7 +174,7 @@ public final class Router implements HostPart {
         switch (outcome) {
             case Outcome.Done done -> done(now, asked, from, done);
             case Outcome.Redirected redirected -> redirected(now, asked, from, redirected);
-            case Outcome.Refused refused -> refused(now, asked, from, refused);
+            case Refusal refused -> refused(now, asked, from, refused);
             case Outcome.Unknown ignored -> {
                 asked.mayHaveWritten |= asked.changesState();
                 if (!from.equals(asked.currentNode)) return;
@@ -190,7 +192,7 @@ public final class Router implements HostPart {
         if (step instanceof Voting.Step.Agreed(Outcome.Done done)) {
             limits.answered(vote.voter(), done);
             done(now, asked, vote.voter(), done);
-        } else if (step instanceof Voting.Step.Agreed(Outcome.Refused refused)) {
+        } else if (step instanceof Voting.Step.Agreed(Refusal refused)) {
             asked.lastRefusal = refused;
             if (!RefusalRules.isRetriedElsewhere(refused.code()))
                 finish(asked, RefusalRules.truthfulOutcome(asked, refused));
@@ -241,7 +243,7 @@ public final class Router implements HostPart {
 
     private void retry(CurrentTime now, RoutedRequest each) {
         each.outcomeUnknown();
-        Optional<Outcome.Refused> invalid =
+        Optional<Refusal> invalid =
                 each.isUnchecked
                         ? RequestValidator.refusal(each.request, catalog)
                         : Optional.empty();
@@ -279,7 +281,7 @@ public final class Router implements HostPart {
     }
 
     /// The wait ends before the client's own attempt does, whose outcome would then be uncertain.
-    private void awaitSwitch(CurrentTime now, RoutedRequest each, Outcome.Refused refusal) {
+    private void awaitSwitch(CurrentTime now, RoutedRequest each, Refusal refusal) {
         context.catalogIsStale();
         each.lastRefusal = refusal;
         each.isUnchecked = each.shard == null && each.request.origin().isClient();
@@ -306,7 +308,7 @@ public final class Router implements HostPart {
     }
 
     private void ask(CurrentTime now, RoutedRequest each, ShardDescriptor shard) {
-        Optional<Outcome.Refused> refusal = selector.refusal(each.request, shard);
+        Optional<Refusal> refusal = selector.refusal(each.request, shard);
         boolean isVoted = voting.isNeeded(each.request, shard);
         if (isVoted && refusal.isEmpty() && each.tally == null)
             refusal = voting.refusal(each.request, shard);
@@ -360,7 +362,7 @@ public final class Router implements HostPart {
     /// The node's breaker is open. The request waits here for an election or a successful probe. If
     /// neither has come, a client learns that at once, and can try another contact.
     private void holdBack(CurrentTime now, RoutedRequest each, ShardDescriptor shard, NodeId node) {
-        Outcome.Refused refusal = RefusalRules.breakerOpen(shard.shard(), node);
+        Refusal refusal = RefusalRules.breakerOpen(shard.shard(), node);
         each.lastRefusal = refusal;
         each.attempts++;
         if (limits.hasProbeFailed(node)
@@ -422,7 +424,7 @@ public final class Router implements HostPart {
             pause(now, asked);
             return;
         }
-        Optional<Outcome> whole = scan.addPage(done, page, shard);
+        Optional<NodeOutcome> whole = scan.addPage(done, page, shard);
         if (whole.isPresent()) {
             finish(asked, whole.get());
         } else {
@@ -448,8 +450,7 @@ public final class Router implements HostPart {
         else pause(now, asked);
     }
 
-    private void refused(
-            CurrentTime now, RoutedRequest asked, NodeId from, Outcome.Refused refused) {
+    private void refused(CurrentTime now, RoutedRequest asked, NodeId from, Refusal refused) {
         if (!from.equals(asked.currentNode)) return;
         asked.failedCleanly();
         asked.lastRefusal = refused;
@@ -467,7 +468,7 @@ public final class Router implements HostPart {
     /// Whether too few replicas are alive to hold a client's write or to elect a leader, and all
     /// live ones have said so. Asking the others would bring no answer, and would make uncertain
     /// what is certain now: that nothing was written. Member changes requested by nodes may wait.
-    private boolean isQuorumLost(RoutedRequest asked, Outcome.Refused refused) {
+    private boolean isQuorumLost(RoutedRequest asked, Refusal refused) {
         boolean isNeeded =
                 refused.code() == ErrorCode.NO_QUORUM
                         || (refused.code() == ErrorCode.NO_LEADER
@@ -500,8 +501,8 @@ public final class Router implements HostPart {
         pendingBytes -= each.bytes;
     }
 
-    private void finish(RoutedRequest each, Outcome answer) {
-        Outcome outcome =
+    private void finish(RoutedRequest each, NodeOutcome answer) {
+        NodeOutcome outcome =
                 context.permitted(
                         each.request, RefusalRules.withinFloor(answer, each.shard, catalog));
         remove(each);
@@ -510,7 +511,7 @@ public final class Router implements HostPart {
     }
 
     private void refuse(CurrentTime now, Request request, ErrorCode code, String why) {
-        Outcome refused = new Outcome.Refused(code, why);
+        NodeOutcome refused = new Refusal(code, why);
         context.finished(request, now.monotonicNanos(), refused);
         context.deliver(request.origin(), request.id(), refused);
     }

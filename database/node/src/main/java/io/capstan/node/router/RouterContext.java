@@ -3,7 +3,7 @@ package io.capstan.node.router;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.Liveness;
@@ -33,16 +33,16 @@ public interface RouterContext {
     void served(Request request, long hintTag, ShardDescriptor shard, NodeId node);
 
     /// The outcome, or a refusal if the request's user may no longer see it.
-    default Outcome permitted(Request request, Outcome outcome) {
+    default NodeOutcome permitted(Request request, NodeOutcome outcome) {
         return outcome;
     }
 
     /// Delivers a request's outcome to one of its origins.
-    void deliver(NodeId origin, RequestId id, Outcome outcome);
+    void deliver(NodeId origin, RequestId id, NodeOutcome outcome);
 
     /// A request that was accepted at `begunNanos` of the monotonic clock has this outcome. Called
     /// once, before [#deliver] is called for each origin.
-    void finished(Request request, long begunNanos, Outcome outcome);
+    void finished(Request request, long begunNanos, NodeOutcome outcome);
 
     /// The catalog seems to be old: a newer one is needed.
     void catalogIsStale();

@@ -6,9 +6,10 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOperation;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.CommitShortcuts;
@@ -20,12 +21,16 @@ import java.util.Optional;
 public final class TransactionValidator {
     private TransactionValidator() {}
 
-    static Optional<Outcome.Refused> refusal(Request request, Catalog catalog) {
-        Optional<Outcome.Refused> tooEarly =
-                catalog.versionRefusal(Feature.TRANSACTIONS, "a transaction");
+    static Optional<Refusal> refusal(Request request, Catalog catalog) {
+        Optional<Refusal> tooEarly = catalog.versionRefusal(Feature.TRANSACTIONS, "a transaction");
         if (tooEarly.isPresent()) return tooEarly;
         if (changesLocks(request.operation())) {
             tooEarly = catalog.versionRefusal(Feature.LOCK_HANDOVER, "this change of locks");
+            if (tooEarly.isPresent()) return tooEarly;
+        }
+        if (request.operation() instanceof TransactionCommand.Abort abort
+                && !abort.reason().fields().isEmpty()) {
+            tooEarly = catalog.versionRefusal(Feature.TAGGED_FIELDS, "this reason for an abort");
             if (tooEarly.isPresent()) return tooEarly;
         }
         if (stages(request.operation())) {
@@ -52,43 +57,42 @@ public final class TransactionValidator {
             if (tooEarly.isPresent()) return tooEarly;
         }
         for (CommitRequest.TablePart part : commit.tables()) {
-            Optional<Outcome.Refused> refusal = tableRefusal(part.table(), catalog);
+            Optional<Refusal> refusal = tableRefusal(part.table(), catalog);
             if (refusal.isPresent()) return refusal;
         }
         return Optional.empty();
     }
 
     /// A client takes a shortcut only after it has seen the version, so this catalog is behind.
-    private static Optional<Outcome.Refused> shortcutRefusal(
-            CommitRequest commit, Catalog catalog) {
+    private static Optional<Refusal> shortcutRefusal(CommitRequest commit, Catalog catalog) {
         if (commit.shortcuts().byVotes() ? !commit.canCommitByVotes() : !commit.isWhole())
             return Optional.of(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.MALFORMED, "this commit cannot take " + commit.shortcuts()));
         return catalog.versionRefusal(Feature.COMMIT_SHORTCUTS, "this commit")
-                .map(why -> new Outcome.Refused(ErrorCode.NOT_READY, why.message()));
+                .map(why -> new Refusal(ErrorCode.NOT_READY, why.message()));
     }
 
-    private static boolean changesLocks(Operation operation) {
+    private static boolean changesLocks(NodeOperation operation) {
         return operation instanceof TransactionQuery.UnlockKeys
                 || operation instanceof TransactionQuery.PassQueue
                 || operation instanceof TransactionQuery.HandOverLocks;
     }
 
-    private static boolean stages(Operation operation) {
+    private static boolean stages(NodeOperation operation) {
         return (operation instanceof CommitRequest commit && commit.staging().isPresent())
                 || (operation instanceof TransactionQuery.Read read && read.staged().isPresent());
     }
 
-    private static Optional<Outcome.Refused> tableRefusal(TableId id, Catalog catalog) {
+    private static Optional<Refusal> tableRefusal(TableId id, Catalog catalog) {
         return new CopyGate(catalog)
                 .replaced(id)
                 .or(() -> catalog.table(id).flatMap(TransactionalTables::refusal));
     }
 
     /// The refusal of a replica of the system table or of a table without transactions.
-    public static Outcome.Refused notTransactional(ShardId shard) {
-        return new Outcome.Refused(
+    public static Refusal notTransactional(ShardId shard) {
+        return new Refusal(
                 ErrorCode.NOT_TRANSACTIONAL,
                 "shard "
                         + shard

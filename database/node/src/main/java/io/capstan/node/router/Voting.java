@@ -5,6 +5,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
@@ -25,7 +26,7 @@ import java.util.Optional;
 final class Voting {
     /// What the router does after a vote.
     sealed interface Step {
-        record Agreed(Outcome outcome) implements Step {}
+        record Agreed(NodeOutcome outcome) implements Step {}
 
         enum Open implements Step {
             WAIT,
@@ -54,7 +55,7 @@ final class Voting {
     }
 
     /// Why a command is not even sent; empty if it is.
-    Optional<Outcome.Refused> refusal(Request request, ShardDescriptor shard) {
+    Optional<Refusal> refusal(Request request, ShardDescriptor shard) {
         if (!(request.operation() instanceof Command)) return Optional.empty();
         List<NodeId> dead = Statement.voters(shard);
         dead.removeIf(node -> context.liveness(node) != Liveness.DEAD);
@@ -89,7 +90,7 @@ final class Voting {
     /// ordered like a write.
     static Step count(RoutedRequest each, Tally tally, Vote vote) {
         boolean counts = tally.add(vote);
-        Optional<Outcome> agreed = counts ? tally.agreement(vote) : Optional.empty();
+        Optional<NodeOutcome> agreed = counts ? tally.agreement(vote) : Optional.empty();
         if (agreed.isPresent()) return new Step.Agreed(agreed.get());
 
         boolean isSplit = counts && tally.isComplete();

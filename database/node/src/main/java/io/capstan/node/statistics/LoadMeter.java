@@ -2,7 +2,7 @@ package io.capstan.node.statistics;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.TransactionCommand;
@@ -33,7 +33,7 @@ final class LoadMeter {
         rates = new RequestRates(nowNanos);
     }
 
-    void count(Operation operation, ShardDescriptor shard, long nowNanos) {
+    void count(NodeOperation operation, ShardDescriptor shard, long nowNanos) {
         if (!namesRows(operation)) return;
         rates.count(
                 operation instanceof Command.Program
@@ -54,7 +54,7 @@ final class LoadMeter {
         return new SplitKeys(bySize, sample.halvingKey(), sample.hotRow());
     }
 
-    private static boolean namesRows(Operation operation) {
+    private static boolean namesRows(NodeOperation operation) {
         return operation instanceof Query.Get
                 || ProgramCall.of(operation) != null
                 || operation instanceof Query.Scan
@@ -67,7 +67,7 @@ final class LoadMeter {
                 || operation instanceof TransactionCommand.Commit;
     }
 
-    private void sample(Operation operation, ShardDescriptor shard) {
+    private void sample(NodeOperation operation, ShardDescriptor shard) {
         ProgramCall call = ProgramCall.of(operation);
         if (call != null) sampleRow(List.of(call.keys().from()), shard);
         else if (operation instanceof Command command) sampleRow(command.keys(), shard);

@@ -13,7 +13,9 @@ import io.capstan.core.request.AdminOperation.StatisticsRequest;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadSize;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadStatistics;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.core.statistics.NodeStatistics;
@@ -54,7 +56,7 @@ public final class StatisticsCollector implements HostPart {
     private static final StatisticsRequest EVERYTHING =
             new ReadStatistics(Optional.empty(), true, NodeId.NONE);
 
-    private record OpenSurvey(Survey survey, long deadlineNanos, Consumer<Outcome> client) {}
+    private record OpenSurvey(Survey survey, long deadlineNanos, Consumer<NodeOutcome> client) {}
 
     private record PolledReport(NodeStatistics report, Optional<NodeWork> work, long askedNanos) {}
 
@@ -123,8 +125,8 @@ public final class StatisticsCollector implements HostPart {
     }
 
     /// Calls `client` once, in this turn or a later one.
-    public void answer(StatisticsRequest request, CurrentTime now, Consumer<Outcome> client) {
-        Optional<Outcome.Refused> refusal = refusal(request);
+    public void answer(StatisticsRequest request, CurrentTime now, Consumer<NodeOutcome> client) {
+        Optional<Refusal> refusal = refusal(request);
         if (refusal.isPresent()) {
             client.accept(refusal.get());
             return;
@@ -136,7 +138,7 @@ public final class StatisticsCollector implements HostPart {
         if (survey.isComplete()) finish(number);
     }
 
-    private Optional<Outcome.Refused> refusal(StatisticsRequest request) {
+    private Optional<Refusal> refusal(StatisticsRequest request) {
         if (catalog.version() == 0)
             return refused(ErrorCode.NOT_READY, "this node has not read the catalog yet; retry");
         if (surveys.size() >= MAX_SURVEYS)

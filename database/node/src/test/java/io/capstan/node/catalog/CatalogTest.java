@@ -7,7 +7,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ClusterId;

@@ -11,6 +11,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.ChangeSettings;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
@@ -141,7 +142,8 @@ class CommitByVotesTest {
         cluster.run(Duration.ofMillis(roundMillis - 1));
         client.send(leader, transfer(keys.lastKey(), cluster.node("n2")));
 
-        Outcome second = client.ask(leader, commit(next, readOf(waiting), CommitShortcuts.VOTES));
+        NodeOutcome second =
+                client.ask(leader, commit(next, readOf(waiting), CommitShortcuts.VOTES));
 
         assertThat(result(second)).isInstanceOf(TransactionResult.Committed.class);
     }
@@ -243,7 +245,7 @@ class CommitByVotesTest {
         return client.request(table, Consistency.LINEARIZABLE, _ -> operation);
     }
 
-    private static Result result(Outcome outcome) {
+    private static Result result(NodeOutcome outcome) {
         return ((Outcome.Done) outcome).result();
     }
 }

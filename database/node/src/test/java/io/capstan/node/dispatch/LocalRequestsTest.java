@@ -3,7 +3,9 @@ package io.capstan.node.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.time.HybridTime;
@@ -20,9 +22,9 @@ class LocalRequestsTest {
     private final TestCluster world = new TestCluster(3);
     private final TestClient client = world.client();
     private final TestNode n1 = world.node("n1");
-    private final List<Outcome> outcomes = new ArrayList<>();
+    private final List<NodeOutcome> outcomes = new ArrayList<>();
 
-    private Outcome ask(Request request, HybridTime seen) {
+    private NodeOutcome ask(Request request, HybridTime seen) {
         n1.host()
                 .requestPort()
                 .submit(
@@ -53,7 +55,7 @@ class LocalRequestsTest {
     @Test
     void beingChargedToAUserDoesNotPassTheAccessCheck() {
         Request put = put();
-        Outcome.Refused denied = new Outcome.Refused(ErrorCode.PERMISSION_DENIED, "no");
+        Refusal denied = new Refusal(ErrorCode.PERMISSION_DENIED, "no");
         n1.host().restrictClients((_, _) -> Optional.of(denied));
 
         assertThat(ask(put, HybridTime.ZERO)).isEqualTo(denied);

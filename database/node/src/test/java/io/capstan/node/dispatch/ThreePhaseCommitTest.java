@@ -14,6 +14,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
@@ -102,7 +103,7 @@ class ThreePhaseCommitTest {
     @Test
     void aRetryThroughAnotherNodeHearsOfTheCommit() {
         loseCoordinatorAfterItsDecision();
-        Outcome retried = client.ask(holders.get(1), commit(CommitProtocol.THREE_PHASE));
+        NodeOutcome retried = client.ask(holders.get(1), commit(CommitProtocol.THREE_PHASE));
         assertThat(((Outcome.Done) retried).result())
                 .isInstanceOf(TransactionResult.Committed.class);
     }
@@ -117,7 +118,7 @@ class ThreePhaseCommitTest {
                         tables.get(1),
                         Consistency.LINEARIZABLE,
                         tag -> new TransactionCommand.Abort(tag, all, reason));
-        Outcome settled = client.ask(holders.get(1), abort.withShard(shards.get(1), 0));
+        NodeOutcome settled = client.ask(holders.get(1), abort.withShard(shards.get(1), 0));
         assertThat(((Outcome.Done) settled).result())
                 .isInstanceOf(TransactionResult.Committed.class);
     }
@@ -151,7 +152,7 @@ class ThreePhaseCommitTest {
         TestNode node = old.start("n1", new ProgramVersions(new SupportedVersions(1, 9), 9));
         old.runUntil("version 9", () -> node.host().clusterVersion().active() == 9);
         TestClient its = old.client();
-        Operation commit = commit(CommitProtocol.THREE_PHASE).operation();
+        Operation commit = (Operation) commit(CommitProtocol.THREE_PHASE).operation();
         assertThat(
                         its.ask(
                                         node,
@@ -255,7 +256,7 @@ class ThreePhaseCommitTest {
         assertThat(dropFirst()).asString().contains("may hold the decision");
     }
 
-    private Outcome dropFirst() {
+    private NodeOutcome dropFirst() {
         return client.administer(
                 coordinator, ShardId.SYSTEM, new AdminOperation.DropTable(names.getFirst()));
     }

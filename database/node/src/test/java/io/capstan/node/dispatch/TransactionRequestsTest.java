@@ -8,8 +8,10 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionQuery;
@@ -41,7 +43,7 @@ class TransactionRequestsTest {
         cluster.run(Duration.ofMillis(500));
         String follower = cluster.leaderOf(first.shard()).equals("n1") ? "n2" : "n1";
         cluster.partition(follower);
-        Outcome read =
+        NodeOutcome read =
                 client.ask(
                         cluster.node(follower),
                         client.request(
@@ -69,7 +71,7 @@ class TransactionRequestsTest {
                         Optional.empty());
         Request request = client.request(table, Consistency.LINEARIZABLE, _ -> read);
 
-        assertThat(((Outcome.Refused) client.ask(node, request)).message())
+        assertThat(((Refusal) client.ask(node, request)).message())
                 .contains(put.shard() + " of table t has no majority", "n2", "n3");
         assertThat(cluster.wallMillis()).isLessThan(request.tag().expiry().millis());
     }
@@ -77,7 +79,7 @@ class TransactionRequestsTest {
     @Test
     void aPreparedTransactionWithoutADecisionBlocksOthersForLessThanTwoSeconds() {
         client.put(node, table, "k", "before");
-        Outcome prepared =
+        NodeOutcome prepared =
                 client.ask(node, firstOfSeveralParts(client, table, cluster.wallMillis()));
         assertThat(((Outcome.Done) prepared).result())
                 .isInstanceOf(TransactionResult.Prepared.class);
@@ -93,7 +95,7 @@ class TransactionRequestsTest {
         TestClient its = old.client();
         assertThat(its.ask(old.node("n1"), firstOfSeveralParts(its, table, old.wallMillis())))
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         refused ->
                                 assertThat(refused.message())
                                         .contains("capstan cluster version --raise"));
@@ -104,7 +106,7 @@ class TransactionRequestsTest {
         TestCluster starting = new TestCluster(1);
         TestClient its = starting.client();
         Request commit = firstOfSeveralParts(its, table, starting.wallMillis());
-        assertThat(((Outcome.Refused) its.ask(starting.node("n1"), commit)).code())
+        assertThat(((Refusal) its.ask(starting.node("n1"), commit)).code())
                 .isEqualTo(ErrorCode.NOT_READY);
     }
 

@@ -1,7 +1,7 @@
 package io.capstan.node.harness;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
@@ -17,6 +17,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -46,7 +47,7 @@ public final class TestClient {
     private final TestCluster cluster;
     private final ClientId id;
     private final NodeId endpoint;
-    private final Map<RequestId, Outcome> answers = new TreeMap<>();
+    private final Map<RequestId, NodeOutcome> answers = new TreeMap<>();
     private long last;
     private long lamport;
     private boolean repeating;
@@ -147,18 +148,18 @@ public final class TestClient {
     }
 
     /// The answer to a request, if it has arrived.
-    public Optional<Outcome> answer(Request request) {
+    public Optional<NodeOutcome> answer(Request request) {
         return Optional.ofNullable(answers.get(request.id()));
     }
 
-    public Outcome ask(TestNode at, Request request) {
+    public NodeOutcome ask(TestNode at, Request request) {
         answers.remove(request.id());
         send(at, request);
         return await(request);
     }
 
     /// Waits for the answer to a request that was sent.
-    public Outcome await(Request request) {
+    public NodeOutcome await(Request request) {
         cluster.runUntil(
                 "an answer to " + request.operation(), () -> answers.containsKey(request.id()));
         return Objects.requireNonNull(answers.get(request.id()));
@@ -169,15 +170,15 @@ public final class TestClient {
     }
 
     /// The table in the answer of a creation.
-    public static TableId tableOf(Outcome outcome) {
+    public static TableId tableOf(NodeOutcome outcome) {
         return TableEntryCodec.INSTANCE.decode(rows(outcome).getFirst().value()).id();
     }
 
-    public Outcome askToCreate(TestNode at, String name, TablePolicy policy) {
+    public NodeOutcome askToCreate(TestNode at, String name, TablePolicy policy) {
         return ask(at, creation(name, policy));
     }
 
-    public Outcome administer(TestNode at, ShardId shard, AdminOperation operation) {
+    public NodeOutcome administer(TestNode at, ShardId shard, AdminOperation operation) {
         Request request = request(TableId.SYSTEM, Consistency.LINEARIZABLE, tag -> operation);
         return ask(at, request.withShard(shard, 0));
     }
@@ -213,11 +214,11 @@ public final class TestClient {
                                 List.of(new Mutation.Put(Bytes.utf8(key), Bytes.utf8(value)))));
     }
 
-    public Outcome put(TestNode at, TableId table, String key, String value) {
+    public NodeOutcome put(TestNode at, TableId table, String key, String value) {
         return ask(at, putRequest(table, key, value));
     }
 
-    public Outcome delete(TestNode at, TableId table, String key) {
+    public NodeOutcome delete(TestNode at, TableId table, String key) {
         return ask(
                 at,
                 request(
@@ -230,7 +231,7 @@ public final class TestClient {
                                         List.of(new Mutation.Delete(Bytes.utf8(key))))));
     }
 
-    public Outcome compareAndSet(
+    public NodeOutcome compareAndSet(
             TestNode at, TableId table, String key, String expected, String value) {
         return ask(
                 at,
@@ -250,7 +251,7 @@ public final class TestClient {
 
     /// The value, or "" where the key has none.
     public String get(TestNode at, TableId table, String key, Consistency level) {
-        Outcome outcome = ask(at, read(table, key, level));
+        NodeOutcome outcome = ask(at, read(table, key, level));
         List<Row> rows = rows(outcome);
         return rows.isEmpty() ? "" : rows.getFirst().value().utf8();
     }
@@ -264,7 +265,7 @@ public final class TestClient {
     }
 
     /// All keys of the table, page by page.
-    public Outcome page(TestNode at, TableId table, int limit, Bytes after) {
+    public NodeOutcome page(TestNode at, TableId table, int limit, Bytes after) {
         return ask(
                 at,
                 request(
@@ -277,14 +278,14 @@ public final class TestClient {
         List<String> keys = new ArrayList<>();
         Bytes after = Bytes.EMPTY;
         do {
-            Outcome outcome = page(at, table, limit, after);
+            NodeOutcome outcome = page(at, table, limit, after);
             rows(outcome).forEach(row -> keys.add(row.key().utf8()));
             after = ((Result.Rows) ((Outcome.Done) outcome).result()).continuation();
         } while (!after.isEmpty());
         return keys;
     }
 
-    public static List<Row> rows(Outcome outcome) {
+    public static List<Row> rows(NodeOutcome outcome) {
         if (outcome instanceof Outcome.Done done && done.result() instanceof Result.Rows rows)
             return rows.rows();
         throw new AssertionError("no rows: " + outcome);

@@ -11,6 +11,7 @@ import io.capstan.core.port.Network;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.kernel.port.Clock;
@@ -31,6 +32,7 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /// Some nodes, some clients, and a network between them. Everything takes a millisecond.
 public final class TestCluster implements Clock {
@@ -54,6 +56,7 @@ public final class TestCluster implements Clock {
     private final ReplicationOptions replication;
     private final LogOptions log;
     private long order;
+    private Consumer<Bytes> onFrame = _ -> {};
     private long nanos = 1_000 * MILLI;
 
     /// Starts a cluster of `founders` nodes called n1, n2, …
@@ -280,7 +283,15 @@ public final class TestCluster implements Clock {
                 });
     }
 
+    /// From now on the list gets every message that one node sends to another.
+    public List<Envelope> recordMessages() {
+        List<Envelope> sent = new ArrayList<>();
+        onFrame = frame -> sent.addAll(FrameCodec.decode(frame).envelopes());
+        return sent;
+    }
+
     private void transmit(TestNode from, TestNode to, Bytes frame) {
+        onFrame.accept(frame);
         boolean sameSide = otherSide.contains(from.name) == otherSide.contains(to.name);
         if (sameSide
                 && !cutLinks.contains(from.name + ">" + to.name)

@@ -7,8 +7,8 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.port.Network;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.OperationKind;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.trace.TraceContext;
@@ -322,7 +322,7 @@ public final class TestNode implements HostObserver {
     }
 
     @Override
-    public void requestAnswered(Request request, Outcome outcome, long begunNanos) {
+    public void requestAnswered(Request request, NodeOutcome outcome, long begunNanos) {
         long took = cluster.monotonicNanos() - begunNanos;
         answeredRequests.add(
                 OperationKind.of(request.operation())

@@ -16,8 +16,10 @@ import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Row;
@@ -196,7 +198,7 @@ class AlterTableTest {
         HybridTime third = put("third");
         put("fourth");
         world.run(Duration.ofSeconds(10));
-        assertThat(readAt(first)).isInstanceOf(Outcome.Refused.class);
+        assertThat(readAt(first)).isInstanceOf(Refusal.class);
         assertThat(readAt(third).toString()).contains("third");
     }
 
@@ -269,7 +271,7 @@ class AlterTableTest {
         world.run(Duration.ofSeconds(5));
     }
 
-    private Outcome ask(String options) {
+    private NodeOutcome ask(String options) {
         return client.administer(
                 n1(),
                 ShardId.NONE,
@@ -312,7 +314,7 @@ class AlterTableTest {
         return ((Outcome.Done) client.put(n1(), table, "row", value)).stamp();
     }
 
-    private Outcome readAt(HybridTime time) {
+    private NodeOutcome readAt(HybridTime time) {
         return client.ask(
                 n1(),
                 client.request(
@@ -329,7 +331,7 @@ class AlterTableTest {
         return world.nodes().stream().filter(node -> !node.storedKeys(key).isEmpty()).count();
     }
 
-    private static void assertRefused(Outcome outcome, String words) {
-        assertThat(outcome).isInstanceOf(Outcome.Refused.class).asString().contains(words);
+    private static void assertRefused(NodeOutcome outcome, String words) {
+        assertThat(outcome).isInstanceOf(Refusal.class).asString().contains(words);
     }
 }

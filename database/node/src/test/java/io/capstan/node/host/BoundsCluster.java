@@ -12,6 +12,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -77,7 +78,7 @@ final class BoundsCluster {
         return client.request(of, Consistency.LINEARIZABLE, _ -> operation);
     }
 
-    Outcome ask(AdminOperation operation) {
+    NodeOutcome ask(AdminOperation operation) {
         return client.administer(node(), ShardId.NONE, operation);
     }
 

@@ -8,7 +8,9 @@ import io.capstan.core.format.SupportedVersions;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
@@ -33,7 +35,7 @@ class ClusterVersionTest {
         world.start(name, program);
     }
 
-    private Outcome raise() {
+    private NodeOutcome raise() {
         world.run(Duration.ofSeconds(2));
         return client.administer(
                 world.node("n1"), ShardId.NONE, new AdminOperation.RaiseVersion(2));
@@ -64,8 +66,8 @@ class ClusterVersionTest {
     @Test
     void aRefusalNamesTheNodeThatIsTooOld() {
         restart("n3", OLD);
-        assertThat(raise()).isInstanceOf(Outcome.Refused.class);
-        Outcome.Refused refused = (Outcome.Refused) raise();
+        assertThat(raise()).isInstanceOf(Refusal.class);
+        Refusal refused = (Refusal) raise();
         assertThat(refused.code()).isEqualTo(ErrorCode.INCOMPATIBLE_VERSION);
         assertThat(refused.message())
                 .contains("node n3 runs a program that supports versions up to 1")
@@ -79,7 +81,7 @@ class ClusterVersionTest {
         world.awaitCatalog();
         world.kill("n2");
         world.run(Duration.ofSeconds(15));
-        assertThat(((Outcome.Refused) raise()).message()).contains("node n2 is not alive");
+        assertThat(((Refusal) raise()).message()).contains("node n2 is not alive");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
@@ -38,7 +39,7 @@ class CreateTableWithNodesDownTest {
                 .hasValueSatisfying(answer ->
                         assertThat(answer)
                                 .isInstanceOfSatisfying(
-                                        Outcome.Refused.class,
+                                        Refusal.class,
                                         refused ->
                                                 assertThat(refused.code())
                                                         .isEqualTo(ErrorCode.NO_LEADER)));

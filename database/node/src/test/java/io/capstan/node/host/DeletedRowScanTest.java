@@ -10,6 +10,7 @@ import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
@@ -62,7 +63,7 @@ class DeletedRowScanTest {
             List<Mutation> part = new ArrayList<>();
             for (int i = first; i < Math.min(until, first + PER_REQUEST); i++)
                 part.add(change.apply(i));
-            Outcome outcome =
+            NodeOutcome outcome =
                     client.ask(
                             at,
                             client.request(
@@ -82,7 +83,7 @@ class DeletedRowScanTest {
     }
 
     private Result.Rows page(TestNode at, TableId table, int limit, Bytes after) {
-        Outcome outcome =
+        NodeOutcome outcome =
                 client.ask(
                         at,
                         client.request(

@@ -12,7 +12,9 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.ControlJob;
 import io.capstan.core.request.AdminOperation.MovePartition;
 import io.capstan.core.request.AdminOperation.ResetPartition;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
@@ -48,7 +50,7 @@ class DirectoryTest {
         KEYS.forEach(key -> put("n1", key, key));
     }
 
-    private Outcome create(String name, String policy) {
+    private NodeOutcome create(String name, String policy) {
         var creation = new AdminOperation.CreateTable(name, JobCluster.policy(policy));
         var placed =
                 new AdminOperation.CreatePlacedTable(
@@ -134,7 +136,7 @@ class DirectoryTest {
                 .contains("text without '/'");
         assertThat(cluster.refusal(new ResetPartition(table, "acme"))).contains("has no entry");
         assertThat(create("q", JobCluster.QUORUM + " partitioning=range"))
-                .isInstanceOf(Outcome.Refused.class);
+                .isInstanceOf(Refusal.class);
         assertThat(cluster.refusal(new AdminOperation.SplitTable(table, Bytes.utf8("acme/2"))))
                 .contains("inside partition 'acme'");
         assertThat(Jobs.all(cluster.catalog())).isEmpty();

@@ -19,6 +19,7 @@ import io.capstan.core.request.AdminOperation.DrainNode;
 import io.capstan.core.request.AdminOperation.MoveLeader;
 import io.capstan.core.request.AdminOperation.MoveReplica;
 import io.capstan.core.request.AdminOperation.UndrainNode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.node.control.job.DrainJob;
 import io.capstan.node.control.job.HealJob;
@@ -162,7 +163,7 @@ class DrainAndHealTest {
         cluster.world.run(Duration.ofSeconds(2));
         cluster.world.partition("n3");
         for (String name : List.of("n1", "n3")) {
-            Outcome outcome =
+            NodeOutcome outcome =
                     cluster.client.ask(
                             cluster.node(name),
                             cluster.client

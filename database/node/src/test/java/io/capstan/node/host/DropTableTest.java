@@ -6,7 +6,9 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
@@ -29,7 +31,7 @@ class DropTableTest {
         return table;
     }
 
-    private Outcome drop(TestNode at, String name) {
+    private NodeOutcome drop(TestNode at, String name) {
         return client.administer(at, ShardId.NONE, new AdminOperation.DropTable(name));
     }
 
@@ -37,8 +39,8 @@ class DropTableTest {
         return node.host().status().replicas().stream().map(r -> r.address().shard()).toList();
     }
 
-    private static ErrorCode code(Outcome outcome) {
-        return ((Outcome.Refused) outcome).code();
+    private static ErrorCode code(NodeOutcome outcome) {
+        return ((Refusal) outcome).code();
     }
 
     @Test

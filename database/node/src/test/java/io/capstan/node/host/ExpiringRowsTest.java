@@ -11,7 +11,9 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
@@ -44,7 +46,7 @@ class ExpiringRowsTest {
         return table;
     }
 
-    private Outcome put(TableId table, int seconds) {
+    private NodeOutcome put(TableId table, int seconds) {
         Mutation put =
                 new Mutation.Put(
                         Bytes.utf8("brief"),
@@ -99,11 +101,11 @@ class ExpiringRowsTest {
     void anOlderClusterRefusesExpiryAndCommitWait() {
         world = new TestCluster(3);
         client = world.client();
-        Outcome put = put(create("raft"), 1);
-        Outcome creation =
+        NodeOutcome put = put(create("raft"), 1);
+        NodeOutcome creation =
                 client.askToCreate(world.node("n1"), "w", TablePolicy.DEFAULT.withCommitWait(true));
         assertThat(List.of(put, creation))
-                .extracting(outcome -> ((Outcome.Refused) outcome).code())
+                .extracting(outcome -> ((Refusal) outcome).code())
                 .containsOnly(ErrorCode.INCOMPATIBLE_VERSION);
     }
 }

@@ -9,7 +9,9 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation.DropTable;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.kernel.actor.ResourcePressure.Level;
 import io.capstan.node.harness.TestClient;
@@ -49,9 +51,9 @@ class FullDiskTest {
         world.run(Duration.ofSeconds(1));
     }
 
-    private void assertRefused(Outcome outcome) {
-        assertThat(outcome).isInstanceOf(Outcome.Refused.class);
-        assertThat(((Outcome.Refused) outcome).code()).isEqualTo(ErrorCode.DISK_FULL);
+    private void assertRefused(NodeOutcome outcome) {
+        assertThat(outcome).isInstanceOf(Refusal.class);
+        assertThat(((Refusal) outcome).code()).isEqualTo(ErrorCode.DISK_FULL);
     }
 
     @ParameterizedTest

@@ -14,8 +14,10 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.ChangeSettings;
 import io.capstan.core.request.AdminOperation.ControlJob;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -78,7 +80,7 @@ final class JobCluster {
         return world.nodes().stream().filter(TestNode::isUp).findFirst().orElseThrow();
     }
 
-    Outcome ask(AdminOperation operation) {
+    NodeOutcome ask(AdminOperation operation) {
         return client.administer(contact(), ShardId.NONE, operation);
     }
 
@@ -87,9 +89,9 @@ final class JobCluster {
     }
 
     String refusal(AdminOperation operation) {
-        Outcome outcome = ask(operation);
-        assertThat(outcome).isInstanceOf(Outcome.Refused.class);
-        return ((Outcome.Refused) outcome).message();
+        NodeOutcome outcome = ask(operation);
+        assertThat(outcome).isInstanceOf(Refusal.class);
+        return ((Refusal) outcome).message();
     }
 
     Job control(Job job, ControlJob.Action action) {
@@ -103,7 +105,7 @@ final class JobCluster {
     /// The system table as it is now.
     Catalog catalog() {
         Query all = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, Query.MAX_ROWS, Bytes.EMPTY);
-        Outcome rows =
+        NodeOutcome rows =
                 client.ask(
                         contact(),
                         client.request(TableId.SYSTEM, Consistency.LINEARIZABLE, _ -> all));

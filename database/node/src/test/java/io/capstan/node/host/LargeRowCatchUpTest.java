@@ -11,7 +11,9 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.ConflictRule;
@@ -56,7 +58,7 @@ class LargeRowCatchUpTest {
     }
 
     /// One request that writes all rows.
-    private Outcome putAll(TableId table, String value) {
+    private NodeOutcome putAll(TableId table, String value) {
         List<Mutation> puts = new ArrayList<>();
         for (int i = 0; i < ROWS; i++)
             puts.add(new Mutation.Put(Bytes.utf8("k" + i), Bytes.utf8(value)));
@@ -95,11 +97,11 @@ class LargeRowCatchUpTest {
         TableId table = table(ConflictRule.SIBLINGS);
         putEach(table, large);
 
-        Outcome outcome = putAll(table, "small");
+        NodeOutcome outcome = putAll(table, "small");
 
         assertThat(outcome)
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.VALUE_TOO_LARGE));
         assertThat(client.put(first, table, "k0", "small")).isInstanceOf(Outcome.Done.class);
     }

@@ -13,6 +13,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -145,7 +146,7 @@ class LeaderlessMembershipTest {
                         TableId.SYSTEM,
                         Consistency.LINEARIZABLE,
                         tag -> new Query.Get(List.of(CatalogKeys.job(1))));
-        Outcome outcome = client.ask(world.node("n1"), read);
+        NodeOutcome outcome = client.ask(world.node("n1"), read);
         return JobEntryCodec.INSTANCE.decode(TestClient.rows(outcome).getFirst().value());
     }
 

@@ -8,7 +8,9 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestNode;
@@ -38,16 +40,16 @@ class LocalQuorumsTest {
         cluster.world.run(Duration.ofSeconds(4));
     }
 
-    private Outcome askLocally(String node, Request request) {
+    private NodeOutcome askLocally(String node, Request request) {
         return cluster.client.ask(
                 cluster.node(node), request.withReplicaCount(ReplicaCount.LOCAL_MAJORITY));
     }
 
-    private Outcome put(String node, TableId table) {
+    private NodeOutcome put(String node, TableId table) {
         return askLocally(node, cluster.client.putRequest(table, "k", node));
     }
 
-    private Outcome get(String node, TableId table, Consistency level) {
+    private NodeOutcome get(String node, TableId table, Consistency level) {
         return askLocally(node, cluster.client.read(table, "k", level));
     }
 
@@ -58,14 +60,14 @@ class LocalQuorumsTest {
         return table;
     }
 
-    private Outcome alterToLocal() {
+    private NodeOutcome alterToLocal() {
         return cluster.ask(
                 new AdminOperation.AlterTable(
                         "carts", JobCluster.policy(JobCluster.QUORUM), JobCluster.policy(LOCAL)));
     }
 
-    private static void assertRefused(Outcome outcome, String words) {
-        assertThat(outcome).isInstanceOf(Outcome.Refused.class).asString().contains(words);
+    private static void assertRefused(NodeOutcome outcome, String words) {
+        assertThat(outcome).isInstanceOf(Refusal.class).asString().contains(words);
     }
 
     @Test
@@ -94,7 +96,7 @@ class LocalQuorumsTest {
         assertThat(TestClient.rows(get("n5", wide, Consistency.EVENTUAL))).hasSize(1);
         cluster.world.run(Duration.ofSeconds(3));
         assertThat(get("n5", wide, new Consistency.Bounded(Duration.ofSeconds(1))))
-                .isInstanceOf(Outcome.Refused.class);
+                .isInstanceOf(Refusal.class);
         cluster.world.partition();
         cluster.world.kill("n5");
         cluster.world.run(Duration.ofSeconds(10));

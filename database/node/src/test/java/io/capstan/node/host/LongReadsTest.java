@@ -8,7 +8,8 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
@@ -65,8 +66,8 @@ final class LongReadsTest {
     void onlySoManyKeepTheirRowsWhileAReplicaIsSilent() {
         TableId table = tableWithLongValue("quorum");
         world.isolate("n3", true);
-        Outcome last = client.await(sendReads(table, ReplicaCount.ALL).getLast());
-        assertThat(((Outcome.Refused) last).code()).isEqualTo(ErrorCode.OVERLOADED);
+        NodeOutcome last = client.await(sendReads(table, ReplicaCount.ALL).getLast());
+        assertThat(((Refusal) last).code()).isEqualTo(ErrorCode.OVERLOADED);
 
         world.isolate("n3", false);
         world.run(Duration.ofSeconds(15));

@@ -6,6 +6,7 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.harness.TestCluster;
@@ -41,7 +42,7 @@ class MergeTest {
         cluster.run(cluster.splitAt("s"));
         AdminOperation request = cluster.mergeFirstTwo();
         cluster.run(request);
-        assertThat(cluster.ask(request)).isInstanceOf(Outcome.Refused.class);
+        assertThat(cluster.ask(request)).isInstanceOf(Refusal.class);
         assertThat(cluster.ranges()).containsExactly("..s", "s..");
     }
 

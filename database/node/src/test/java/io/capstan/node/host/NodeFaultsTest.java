@@ -7,7 +7,9 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation.DropTable;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogFile;
@@ -26,9 +28,9 @@ class NodeFaultsTest {
     private final TestCluster world = new TestCluster(3, TestCluster.optionsKeepingEntries(64));
     private final TestClient client = world.client();
 
-    private static ErrorCode codeOf(Outcome outcome) {
-        assertThat(outcome).isInstanceOf(Outcome.Refused.class);
-        return ((Outcome.Refused) outcome).code();
+    private static ErrorCode codeOf(NodeOutcome outcome) {
+        assertThat(outcome).isInstanceOf(Refusal.class);
+        return ((Refusal) outcome).code();
     }
 
     private TableId table() {
@@ -235,7 +237,7 @@ class NodeFaultsTest {
         TableId table = table();
         client.repeatFrames(true);
 
-        Outcome first = client.compareAndSet(leader(), table, "k", "v", "w");
+        NodeOutcome first = client.compareAndSet(leader(), table, "k", "v", "w");
 
         world.run(Duration.ofSeconds(1));
         assertThat(first).isInstanceOf(Outcome.Done.class);

@@ -13,8 +13,10 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
@@ -62,22 +64,22 @@ class NodeReplacementTest {
         return joiner;
     }
 
-    private Outcome replace(TestNode at, NodeId old, NodeId replacement) {
+    private NodeOutcome replace(TestNode at, NodeId old, NodeId replacement) {
         return client.administer(
                 at, ShardId.NONE, new AdminOperation.ReplaceNode(old, replacement));
     }
 
-    private Outcome remove(TestNode at, NodeId node) {
+    private NodeOutcome remove(TestNode at, NodeId node) {
         return client.administer(at, ShardId.NONE, new AdminOperation.RemoveNode(node));
     }
 
-    private static JobEntry job(Outcome outcome) {
+    private static JobEntry job(NodeOutcome outcome) {
         return JobEntryCodec.INSTANCE.decode(TestClient.rows(outcome).getFirst().value());
     }
 
-    private static ErrorCode code(Outcome outcome) {
-        assertThat(outcome).isInstanceOf(Outcome.Refused.class);
-        return ((Outcome.Refused) outcome).code();
+    private static ErrorCode code(NodeOutcome outcome) {
+        assertThat(outcome).isInstanceOf(Refusal.class);
+        return ((Refusal) outcome).code();
     }
 
     private List<Row> rows(TestNode at, Bytes prefix) {
@@ -281,9 +283,9 @@ class NodeReplacementTest {
         assertThat(code(remove(n1, other))).isEqualTo(ErrorCode.NOT_ENOUGH_NODES);
         assertThat(code(remove(n1, new NodeId(77)))).isEqualTo(ErrorCode.NO_LEADER);
         assertThat(code(replace(n1, id, id))).isEqualTo(ErrorCode.NODE_UNFIT);
-        Outcome held = replace(n1, id, other);
+        NodeOutcome held = replace(n1, id, other);
         assertThat(code(held)).isEqualTo(ErrorCode.NODE_UNFIT);
-        assertThat(((Outcome.Refused) held).message())
+        assertThat(((Refusal) held).message())
                 .isEqualTo(
                         "node n2 already holds a replica of s1, like n1; choose a node that has"
                                 + " just joined, or use capstan node remove n1");
@@ -301,12 +303,11 @@ class NodeReplacementTest {
         TestCluster lonely = new TestCluster(1);
         lonely.awaitCatalog();
         TestNode only = lonely.node("n1");
-        Outcome refused =
+        NodeOutcome refused =
                 lonely.client()
                         .administer(only, ShardId.NONE, new AdminOperation.RemoveNode(only.id()));
         assertThat(code(refused)).isEqualTo(ErrorCode.NOT_ENOUGH_NODES);
-        assertThat(((Outcome.Refused) refused).message())
-                .contains("is the last node of its cluster");
+        assertThat(((Refusal) refused).message()).contains("is the last node of its cluster");
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation.CopyTable;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ class OnlineCopyTest {
         assertThat(job.state()).isEqualTo(Job.State.DONE);
         assertThat(cluster.client.put(cluster.node("n2"), old, "k1", "late"))
                 .isEqualTo(
-                        new Outcome.Refused(
+                        new Refusal(
                                 ErrorCode.UNKNOWN_TABLE,
                                 "table 'carts' was replaced by a copy with another policy; open it"
                                         + " again by its name"));

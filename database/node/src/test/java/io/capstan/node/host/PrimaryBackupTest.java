@@ -10,8 +10,10 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
@@ -107,9 +109,9 @@ class PrimaryBackupTest {
         world.start(backup.name);
         world.run(Duration.ofSeconds(10));
 
-        Outcome read = client.ask(backup, client.read(table, "k", Consistency.LINEARIZABLE));
+        NodeOutcome read = client.ask(backup, client.read(table, "k", Consistency.LINEARIZABLE));
 
-        assertThat(((Outcome.Refused) read).message()).contains("in sync, on [" + awaited + "]");
+        assertThat(((Refusal) read).message()).contains("in sync, on [" + awaited + "]");
     }
 
     @Test

@@ -17,7 +17,9 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.CreatePlacedTable;
 import io.capstan.core.request.AdminOperation.PlaceTable;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.Jobs;
@@ -59,14 +61,14 @@ class RegionsTest {
         return cluster.client.createTable(cluster.node("n1"), name, JobCluster.policy(policy));
     }
 
-    private Outcome createIn(String places, String name, String policy) {
+    private NodeOutcome createIn(String places, String name, String policy) {
         var table = new AdminOperation.CreateTable(name, JobCluster.policy(policy));
         return cluster.ask(new CreatePlacedTable(table, options("placement", places)));
     }
 
-    private static String refusal(Outcome outcome) {
-        assertThat(outcome).isInstanceOf(Outcome.Refused.class);
-        return ((Outcome.Refused) outcome).message();
+    private static String refusal(NodeOutcome outcome) {
+        assertThat(outcome).isInstanceOf(Refusal.class);
+        return ((Refusal) outcome).message();
     }
 
     /// The regions of each shard's members, without repeating equal lists.

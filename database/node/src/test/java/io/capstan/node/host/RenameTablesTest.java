@@ -7,7 +7,9 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.RenameTables;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
@@ -30,16 +32,16 @@ class RenameTablesTest {
         world.run(Duration.ofSeconds(3));
     }
 
-    private Outcome rename(TableId id, String from, String to) {
+    private NodeOutcome rename(TableId id, String from, String to) {
         return administer(new RenameTables(List.of(new RenameTables.Table(id, from, to))));
     }
 
-    private Outcome administer(AdminOperation.ClusterAdminOperation operation) {
+    private NodeOutcome administer(AdminOperation.ClusterAdminOperation operation) {
         return client.administer(n1, ShardId.NONE, operation);
     }
 
-    private static ErrorCode code(Outcome outcome) {
-        return ((Outcome.Refused) outcome).code();
+    private static ErrorCode code(NodeOutcome outcome) {
+        return ((Refusal) outcome).code();
     }
 
     @Test
@@ -58,7 +60,7 @@ class RenameTablesTest {
     void aLateRequestDoesNotReachAnotherTableOfTheName() {
         assertThat(code(rename(second, "sql.a", "sql.z"))).isEqualTo(ErrorCode.UNKNOWN_TABLE);
         assertThat(administer(new AdminOperation.DropTableWithId(second, "sql.a")))
-                .isInstanceOf(Outcome.Refused.class);
+                .isInstanceOf(Refusal.class);
         assertThat(administer(new AdminOperation.DropTableWithId(first, "sql.a")))
                 .isInstanceOf(Outcome.Done.class);
     }

@@ -10,8 +10,10 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Member;
@@ -37,7 +39,7 @@ class ReplicaDigestTest {
         return table;
     }
 
-    private Outcome digest(TableId table, long replica, HybridTime at) {
+    private NodeOutcome digest(TableId table, long replica, HybridTime at) {
         Request request =
                 client.request(
                         table,
@@ -54,7 +56,7 @@ class ReplicaDigestTest {
     void replicasGiveTheSameDigestOfOneTimeDuringWrites() {
         TableId table = table();
         HybridTime at = now();
-        Outcome first = digest(table, 1, at);
+        NodeOutcome first = digest(table, 1, at);
         client.put(world.node("n1"), table, "k3", "later");
         Result expected = ((Outcome.Done) first).result();
         assertThat(((Result.RowsDigest) expected).rows()).isEqualTo(20);
@@ -86,7 +88,7 @@ class ReplicaDigestTest {
                 new AdminOperation.ChangeMembers(1, List.of(new MemberChange.AddVoter(added))));
         world.run(Duration.ofSeconds(1));
 
-        Outcome.Refused refused = (Outcome.Refused) digest(table, 4, before);
+        Refusal refused = (Refusal) digest(table, 4, before);
         assertThat(refused.code()).isEqualTo(ErrorCode.LEVEL_UNAVAILABLE);
         assertThat(refused.message()).contains("later time");
         assertThat(((Outcome.Done) digest(table, 4, now())).result())
@@ -96,7 +98,7 @@ class ReplicaDigestTest {
     @Test
     void anUnknownReplicaIsRefusedByName() {
         TableId table = table();
-        Outcome.Refused refused = (Outcome.Refused) digest(table, 77, now());
+        Refusal refused = (Refusal) digest(table, 77, now());
         assertThat(refused.code()).isEqualTo(ErrorCode.SHARD_MOVED);
         assertThat(refused.message()).contains("r77");
     }

@@ -8,6 +8,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -47,7 +48,7 @@ class ReplicaMembershipTest {
         return world.nodes().stream().filter(m -> replica(m).isEmpty()).findFirst().orElseThrow();
     }
 
-    private Outcome change(long epoch, MemberChange change) {
+    private NodeOutcome change(long epoch, MemberChange change) {
         return client.administer(
                 world.node("n1"), SHARD, new AdminOperation.ChangeMembers(epoch, List.of(change)));
     }
@@ -58,7 +59,7 @@ class ReplicaMembershipTest {
         world.runUntil("three replicas are open", () -> holders().size() == 3);
         TestNode spare = spare();
 
-        Outcome added =
+        NodeOutcome added =
                 change(1, new MemberChange.AddVoter(new Member(new ReplicaId(4), spare.id())));
 
         assertThat(added).isInstanceOf(Outcome.Done.class);
@@ -94,7 +95,7 @@ class ReplicaMembershipTest {
         world.run(Duration.ofSeconds(1));
         long epoch = replica(spare).orElseThrow().descriptor().epoch();
 
-        Outcome removed = change(epoch, new MemberChange.Remove(gone));
+        NodeOutcome removed = change(epoch, new MemberChange.Remove(gone));
 
         assertThat(removed).isInstanceOf(Outcome.Done.class);
         assertThat(before.shard()).isEqualTo(SHARD);
@@ -173,7 +174,7 @@ class ReplicaMembershipTest {
     private void takeOver(TestNode heir, TestNode founder, long replica) {
         NodeStatus.ReplicaStatus old = systemReplica(founder).orElseThrow();
         Member successor = new Member(new ReplicaId(replica), heir.id());
-        Outcome moved =
+        NodeOutcome moved =
                 client.administer(
                         heir,
                         ShardId.SYSTEM,

@@ -9,6 +9,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
@@ -89,7 +90,7 @@ class SeveralLoopsTest {
         CommitShortcuts shortcuts = byVotes ? CommitShortcuts.VOTES : CommitShortcuts.NONE;
 
         askForAllKeys(key -> request(table, lock(attemptOf.apply(key), key)));
-        List<Outcome> commits =
+        List<NodeOutcome> commits =
                 askForAllKeys(key ->
                         request(table, commit(attemptOf.apply(key), table, key).with(shortcuts)));
         askForAllKeys(key -> client.read(table, key, Consistency.LINEARIZABLE));
@@ -109,7 +110,7 @@ class SeveralLoopsTest {
                         table,
                         Consistency.LINEARIZABLE,
                         tag -> new Command.Program(tag, call(TestPrograms.APPEND, key))));
-        List<Outcome> reads =
+        List<NodeOutcome> reads =
                 askForAllKeys(
                         key -> request(table, new Query.Program(call(TestPrograms.GET, key))));
 
@@ -208,10 +209,10 @@ class SeveralLoopsTest {
         return table;
     }
 
-    private List<Outcome> askForAllKeys(Function<String, Request> request) {
+    private List<NodeOutcome> askForAllKeys(Function<String, Request> request) {
         List<Request> all = KEYS.stream().map(request).toList();
         all.forEach(each -> client.send(node, each));
-        List<Outcome> outcomes = all.stream().map(client::await).toList();
+        List<NodeOutcome> outcomes = all.stream().map(client::await).toList();
         assertThat(outcomes).hasOnlyElementsOfType(Outcome.Done.class);
         return outcomes;
     }

@@ -15,9 +15,11 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionQuery;
@@ -67,17 +69,17 @@ final class ShardProgramsTest {
                 table, Consistency.LINEARIZABLE, tag -> new Command.Program(tag, call));
     }
 
-    private Outcome ask(Request request) {
+    private NodeOutcome ask(Request request) {
         return client.ask(cluster.node(), request);
     }
 
-    private static Bytes output(Outcome outcome) {
+    private static Bytes output(NodeOutcome outcome) {
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
         return ((Result.ProgramOutput) ((Outcome.Done) outcome).result()).output();
     }
 
-    private static ErrorCode code(Outcome outcome) {
-        return ((Outcome.Refused) outcome).code();
+    private static ErrorCode code(NodeOutcome outcome) {
+        return ((Refusal) outcome).code();
     }
 
     private String value(String key) {
@@ -153,9 +155,9 @@ final class ShardProgramsTest {
                         hashed,
                         Consistency.LINEARIZABLE,
                         tag -> new Command.Program(tag, call(APPEND, KEY)));
-        for (Outcome outcome :
+        for (NodeOutcome outcome :
                 List.of(early.ask(node, program), early.askToCreate(node, "p", policy(1))))
-            assertThat(((Outcome.Refused) outcome).message()).contains("version 13");
+            assertThat(((Refusal) outcome).message()).contains("version 13");
     }
 
     @Test
@@ -169,8 +171,7 @@ final class ShardProgramsTest {
                         hashed,
                         Consistency.LINEARIZABLE,
                         tag -> new Command.Program(tag, call(SampleGateway.FIRST_PROGRAM, KEY)));
-        assertThat(((Outcome.Refused) early.ask(old.node("n1"), program)).message())
-                .contains("version 14");
+        assertThat(((Refusal) early.ask(old.node("n1"), program)).message()).contains("version 14");
     }
 
     @Test
@@ -197,7 +198,7 @@ final class ShardProgramsTest {
         Attempt holder = Attempt.first(new TransactionId(world.wallMillis(), 1));
         var lock =
                 new LockRequest(holder, LockMode.EXCLUSIVE, WaitPolicy.WAIT, 100, HybridTime.ZERO);
-        Outcome locked =
+        NodeOutcome locked =
                 ask(
                         cluster.request(
                                 table,
@@ -242,7 +243,7 @@ final class ShardProgramsTest {
         String other = "partitn2key";
         write(List.of(deadline(KEY, 20_000, 0), deadline(other, 20_000, 0)));
         assertThat(cluster.ask(new AdminOperation.SplitTable(table, Bytes.utf8(other))))
-                .isInstanceOf(Outcome.Refused.class);
+                .isInstanceOf(Refusal.class);
         cluster.run(new AdminOperation.SplitTable(table, Bytes.utf8("partitn2")));
         killLeader();
         assertThat(value(KEY) + value(other)).isEmpty();

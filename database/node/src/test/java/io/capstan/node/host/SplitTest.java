@@ -14,9 +14,11 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.KeyHash;
@@ -51,11 +53,11 @@ class SplitTest {
         return Attempt.first(new TransactionId(world.wallMillis(), nonce));
     }
 
-    private Outcome send(Operation operation) {
+    private NodeOutcome send(Operation operation) {
         return client.ask(cluster.node(), cluster.request(table, operation));
     }
 
-    private Outcome lock(Attempt attempt, String key) {
+    private NodeOutcome lock(Attempt attempt, String key) {
         var lock =
                 new LockRequest(
                         attempt, LockMode.EXCLUSIVE, WaitPolicy.NOWAIT, 100, HybridTime.ZERO);
@@ -73,8 +75,8 @@ class SplitTest {
                 .orElseThrow();
     }
 
-    private static ErrorCode code(Outcome outcome) {
-        return ((Outcome.Refused) outcome).code();
+    private static ErrorCode code(NodeOutcome outcome) {
+        return ((Refusal) outcome).code();
     }
 
     @Test

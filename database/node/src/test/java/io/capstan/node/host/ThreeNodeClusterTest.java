@@ -9,7 +9,9 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Partitioning;
@@ -75,8 +77,8 @@ class ThreeNodeClusterTest {
         TableId carts = createTable("carts");
         client.put(n1, carts, "k", "1");
 
-        Outcome failed = client.compareAndSet(n2, carts, "k", "9", "2");
-        Outcome held = client.compareAndSet(n3, carts, "k", "1", "2");
+        NodeOutcome failed = client.compareAndSet(n2, carts, "k", "9", "2");
+        NodeOutcome held = client.compareAndSet(n3, carts, "k", "1", "2");
 
         assertThat(((Outcome.Done) failed).result()).isInstanceOf(Result.ConditionFailed.class);
         assertThat(((Outcome.Done) held).result()).isEqualTo(Result.WRITTEN);
@@ -115,10 +117,10 @@ class ThreeNodeClusterTest {
     void aRetryIsAnsweredWithTheRecordedResult() {
         TableId carts = createTable("carts");
         Request first = client.putRequest(carts, "k", "1");
-        Outcome once = client.ask(n1, first);
+        NodeOutcome once = client.ask(n1, first);
         world.client().put(n1, carts, "k", "2");
 
-        Outcome again = client.ask(n2, first);
+        NodeOutcome again = client.ask(n2, first);
 
         assertThat(again).isEqualTo(once);
         assertThat(client.get(n1, carts, "k")).isEqualTo("2");
@@ -224,27 +226,27 @@ class ThreeNodeClusterTest {
                         Consistency.LINEARIZABLE,
                         Optional.empty());
 
-        Outcome outcome = client.askToCreate(n1, "wide", four);
+        NodeOutcome outcome = client.askToCreate(n1, "wide", four);
 
         assertRefused(outcome, ErrorCode.NOT_ENOUGH_NODES);
-        assertThat(((Outcome.Refused) outcome).message()).contains("1 more than there are");
+        assertThat(((Refusal) outcome).message()).contains("1 more than there are");
     }
 
     @Test
     void anUnknownTableIsRefused() {
         createTable("carts");
 
-        Outcome outcome = client.put(n1, new TableId(99), "k", "v");
+        NodeOutcome outcome = client.put(n1, new TableId(99), "k", "v");
 
         assertRefused(outcome, ErrorCode.UNKNOWN_TABLE);
-        assertThat(((Outcome.Refused) outcome).message()).contains("carts");
+        assertThat(((Refusal) outcome).message()).contains("carts");
     }
 
     @Test
     void keysOfTwoShardsInOneRequestAreRefused() {
         TableId carts = createTable("carts");
 
-        Outcome outcome = client.ask(n1, client.putBoth(carts, "k1", "k2"));
+        NodeOutcome outcome = client.ask(n1, client.putBoth(carts, "k1", "k2"));
 
         assertRefused(outcome, ErrorCode.SEVERAL_SHARDS);
     }
@@ -257,9 +259,9 @@ class ThreeNodeClusterTest {
         world.kill("n1");
         world.kill("n2");
 
-        Outcome outcome = client.put(n3, carts, "k", "w");
+        NodeOutcome outcome = client.put(n3, carts, "k", "w");
 
-        assertThat(outcome).isInstanceOfAny(Outcome.Unknown.class, Outcome.Refused.class);
+        assertThat(outcome).isInstanceOfAny(Outcome.Unknown.class, Refusal.class);
         assertThat(client.get(n3, carts, "k", Consistency.EVENTUAL)).isEqualTo("v");
     }
 
@@ -268,7 +270,7 @@ class ThreeNodeClusterTest {
         createTable("carts");
         client.assumeCluster(new ClusterId(8));
 
-        Outcome outcome = client.ask(n1, client.putRequest(new TableId(2), "k", "v"));
+        NodeOutcome outcome = client.ask(n1, client.putRequest(new TableId(2), "k", "v"));
 
         assertRefused(outcome, ErrorCode.NOT_OF_THIS_CLUSTER);
     }
@@ -284,8 +286,8 @@ class ThreeNodeClusterTest {
         assertThat(n1.failures).isEmpty();
     }
 
-    private static void assertRefused(Outcome outcome, ErrorCode code) {
-        assertThat(outcome).isInstanceOf(Outcome.Refused.class);
-        assertThat(((Outcome.Refused) outcome).code()).isEqualTo(code);
+    private static void assertRefused(NodeOutcome outcome, ErrorCode code) {
+        assertThat(outcome).isInstanceOf(Refusal.class);
+        assertThat(((Refusal) outcome).code()).isEqualTo(code);
     }
 }

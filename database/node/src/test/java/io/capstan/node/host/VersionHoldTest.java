@@ -12,6 +12,7 @@ import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Partitioning;
@@ -164,7 +165,7 @@ class VersionHoldTest {
         return new Mutation.Put(VersionHold.key(1), hold.encode());
     }
 
-    private Outcome write(List<Mutation> writes) {
+    private NodeOutcome write(List<Mutation> writes) {
         return client.ask(
                 anyNode(),
                 client.request(
@@ -179,7 +180,7 @@ class VersionHoldTest {
         world.run(LONG_AFTER_VERSION_AGE);
     }
 
-    private Outcome readSnapshot() {
+    private NodeOutcome readSnapshot() {
         var read =
                 new TransactionQuery.Read(
                         new RowsToRead.Keys(List.of(Bytes.utf8("row"))),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -45,14 +46,14 @@ class MessageSenderTest implements Network {
         var done = new Outcome.Done(Result.WRITTEN, new ShardId(4), reached, time);
         var frames = new OutgoingFrames(this, new LinkTable(), new ClusterId(1), new NodeId(1), 1);
 
-        new MessageSender(frames)
+        new MessageSender(frames, ClusterVersion.NEVER_RAISED)
                 .sendOutcome(new NodeId(-1), new RequestId(new ClientId(1), 1), done);
         frames.flush(time, 0);
 
         assertThat(sent)
                 .extracting(Envelope::kind)
                 .containsExactly(Envelope.OUTCOME, Envelope.CAUSAL_PAST);
-        assertThat(MessageSender.decodeOutcome(sent.getFirst().body()).outcome())
+        assertThat(MessageSender.decodeOutcome(sent.getFirst()).outcome())
                 .isEqualTo(done.withPosition(new ReadPosition(Position.CausalPast.STAND_IN, time)));
         assertThat(ReadPositionCodec.INSTANCE.decode(sent.getLast().body())).isEqualTo(reached);
     }

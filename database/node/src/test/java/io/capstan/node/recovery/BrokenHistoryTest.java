@@ -10,7 +10,9 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FeedSpan;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.program.HistoryEpoch;
@@ -29,7 +31,7 @@ class BrokenHistoryTest {
         return ((Outcome.Done) cluster.client.put(cluster.n1(), table, key, "v")).stamp();
     }
 
-    private Outcome poll(TableId table, HybridTime from) {
+    private NodeOutcome poll(TableId table, HybridTime from) {
         var poll =
                 new FeedPoll(
                         KeyRange.ALL,
@@ -44,7 +46,7 @@ class BrokenHistoryTest {
     private void assertBeginsAfter(TableId table, HybridTime earlier, String reason) {
         assertThat(poll(table, earlier))
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         refused -> {
                             assertThat(refused.code()).isEqualTo(ErrorCode.FEED_BEHIND);
                             assertThat(refused.message()).contains(reason);
@@ -78,7 +80,7 @@ class BrokenHistoryTest {
         assertThat(readAfter(table, lost).toString()).contains("CAP-1205");
     }
 
-    private Outcome readAfter(TableId table, Outcome.Done write) {
+    private NodeOutcome readAfter(TableId table, Outcome.Done write) {
         return cluster.client.ask(
                 cluster.n1(),
                 cluster.client

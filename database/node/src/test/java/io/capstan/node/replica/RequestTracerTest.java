@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.trace.TraceContext;
@@ -50,7 +51,7 @@ class RequestTracerTest {
         TestNode leader = leader();
         TestNode router = follower();
 
-        Outcome put = client.ask(router, client.putRequest(table, "k", "v").withTrace(TRACE));
+        NodeOutcome put = client.ask(router, client.putRequest(table, "k", "v").withTrace(TRACE));
         world.runUntil(
                 "all have applied it",
                 () -> world.nodes().stream().allMatch(m -> at(m, "APPLIED").size() == 1));

@@ -7,6 +7,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.identity.InitialCluster;
@@ -25,9 +26,8 @@ class NodeNameRewriterTest {
 
         assertThat(
                         NodeNameRewriter.rewrite(
-                                new Outcome.Refused(ErrorCode.NO_QUORUM, "alive " + DRAWN),
-                                catalog))
-                .isEqualTo(new Outcome.Refused(ErrorCode.NO_QUORUM, "alive berlin-1"));
+                                new Refusal(ErrorCode.NO_QUORUM, "alive " + DRAWN), catalog))
+                .isEqualTo(new Refusal(ErrorCode.NO_QUORUM, "alive berlin-1"));
         assertThat(NodeNameRewriter.rewrite(new Outcome.Unknown("asked [" + DRAWN + "]"), catalog))
                 .isEqualTo(new Outcome.Unknown("asked [berlin-1]"));
     }

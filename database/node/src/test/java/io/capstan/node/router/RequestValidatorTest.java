@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
@@ -19,8 +19,8 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.request.RequestTag;
@@ -60,7 +60,7 @@ class RequestValidatorTest {
     }
 
     private Optional<ErrorCode> refusal(Request request) {
-        return RequestValidator.refusal(request, catalog).map(Outcome.Refused::code);
+        return RequestValidator.refusal(request, catalog).map(Refusal::code);
     }
 
     private static Request request(

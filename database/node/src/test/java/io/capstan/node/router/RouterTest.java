@@ -6,7 +6,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
@@ -23,9 +23,11 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.request.RequestTag;
@@ -68,7 +70,7 @@ class RouterTest {
     private record SentRequest(NodeId node, Request request) {}
 
     private final List<SentRequest> sentRequests = new ArrayList<>();
-    private final List<Outcome> outcomes = new ArrayList<>();
+    private final List<NodeOutcome> outcomes = new ArrayList<>();
     private final List<Request> coordinated = new ArrayList<>();
     private final List<String> finished = new ArrayList<>();
     private final Catalog catalog = new Catalog();
@@ -106,12 +108,12 @@ class RouterTest {
                         }
 
                         @Override
-                        public void deliver(NodeId origin, RequestId id, Outcome outcome) {
+                        public void deliver(NodeId origin, RequestId id, NodeOutcome outcome) {
                             outcomes.add(outcome);
                         }
 
                         @Override
-                        public void finished(Request request, long begun, Outcome outcome) {
+                        public void finished(Request request, long begun, NodeOutcome outcome) {
                             finished.add(request.id() + " since " + begun + ": " + outcome);
                         }
 
@@ -150,7 +152,7 @@ class RouterTest {
         assertThat(outcomes)
                 .singleElement()
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.OVERLOADED));
         advance(4_000);
         outcomes.clear();
@@ -292,7 +294,7 @@ class RouterTest {
     }
 
     private void refuse(NodeId from, Request request, ErrorCode code) {
-        router.answered(now(), from, request.id(), new Outcome.Refused(code, "no"));
+        router.answered(now(), from, request.id(), new Refusal(code, "no"));
     }
 
     @Test
@@ -346,7 +348,7 @@ class RouterTest {
         NodeId only = sentRequests.getFirst().node();
         refuse(only, put, ErrorCode.OVERLOADED);
 
-        assertThat(outcomes).containsExactly(new Outcome.Refused(ErrorCode.OVERLOADED, "no"));
+        assertThat(outcomes).containsExactly(new Refusal(ErrorCode.OVERLOADED, "no"));
     }
 
     @Test
@@ -399,7 +401,7 @@ class RouterTest {
         refuse(N2, put, ErrorCode.NO_QUORUM);
 
         assertThat(sentRequests).extracting(SentRequest::node).containsExactly(N1, N2);
-        assertThat(outcomes).containsExactly(new Outcome.Refused(ErrorCode.NO_QUORUM, "no"));
+        assertThat(outcomes).containsExactly(new Refusal(ErrorCode.NO_QUORUM, "no"));
     }
 
     @Test
@@ -417,7 +419,7 @@ class RouterTest {
         router.requested(now(), hopeless, 0);
         refuse(N1, hopeless, ErrorCode.NO_LEADER);
 
-        assertThat(outcomes).containsExactly(new Outcome.Refused(ErrorCode.NO_LEADER, "no"));
+        assertThat(outcomes).containsExactly(new Refusal(ErrorCode.NO_LEADER, "no"));
     }
 
     @Test
@@ -426,7 +428,7 @@ class RouterTest {
 
         advance(3_100);
 
-        assertThat(outcomes.getFirst()).isInstanceOf(Outcome.Refused.class);
+        assertThat(outcomes.getFirst()).isInstanceOf(Refusal.class);
     }
 
     @Test
@@ -462,7 +464,7 @@ class RouterTest {
         router.requested(now(), put, 0);
 
         assertThat(sentRequests).isEmpty();
-        assertThat(((Outcome.Refused) outcomes.getFirst()).code()).isEqualTo(ErrorCode.EXPIRED);
+        assertThat(((Refusal) outcomes.getFirst()).code()).isEqualTo(ErrorCode.EXPIRED);
     }
 
     @Test
@@ -569,8 +571,7 @@ class RouterTest {
         addQuorumTable();
         advance(500);
         assertThat(sentRequests).isEmpty();
-        assertThat(((Outcome.Refused) outcomes.getFirst()).code())
-                .isEqualTo(ErrorCode.LEVEL_UNAVAILABLE);
+        assertThat(((Refusal) outcomes.getFirst()).code()).isEqualTo(ErrorCode.LEVEL_UNAVAILABLE);
     }
 
     private static SessionToken wasIn(ShardId shard, long boundsVersion, long atMillis) {

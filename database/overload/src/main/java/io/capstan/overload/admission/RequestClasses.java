@@ -7,11 +7,12 @@ import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.ServiceCall;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.HybridTime;
 import io.capstan.overload.WorkClass;
@@ -28,7 +29,7 @@ final class RequestClasses {
 
     /// A transaction has begun once it knows a time: its first read has given it one.
     static WorkClass of(Request request, boolean isBackground) {
-        Operation operation = request.operation();
+        NodeOperation operation = request.operation();
         if (request.table().equals(TableId.SYSTEM) || isEssential(operation))
             return WorkClass.ESSENTIAL;
         if (isBackground || operation instanceof Query.Digest || catchesUp(request))
@@ -50,16 +51,17 @@ final class RequestClasses {
 
     /// A commit is new work only if nothing of its transaction has been admitted before. All other
     /// steps but reads renew or release locks, abort, or ask for an outcome.
-    private static boolean isEssential(Operation operation) {
+    private static boolean isEssential(NodeOperation operation) {
         if (operation instanceof CommitRequest commit)
             return commit.part() > 0 || !commit.after().equals(HybridTime.ZERO);
         return operation instanceof AdminOperation
+                || operation instanceof ServiceCall
                 || (operation.isTransactional() && !(operation instanceof TransactionQuery.Read));
     }
 
     /// Whether the time until its answer says something about load. That of a request for a lock,
     /// or of a long poll, does not.
-    static boolean isMeasured(Operation operation) {
+    static boolean isMeasured(NodeOperation operation) {
         if (operation instanceof TransactionQuery.Read read) return read.lock().isEmpty();
         return operation instanceof Query.Get
                 || (operation instanceof Query.Program && !operation.isLongPoll())
@@ -70,24 +72,24 @@ final class RequestClasses {
     }
 
     /// The reads of transactions count as writes, so that slow commits hold back new transactions.
-    static LaneKind kindOf(Operation operation) {
+    static LaneKind kindOf(NodeOperation operation) {
         return operation instanceof Query && !operation.isTransactional()
                 ? LaneKind.READS
                 : LaneKind.WRITES;
     }
 
-    static long bytes(Operation operation) {
+    static long bytes(NodeOperation operation) {
         return OVERHEAD_BYTES + writtenBytes(operation);
     }
 
     /// A commit never waits once its transaction has begun, so its locks wait in its place.
-    static boolean leadsToWrites(Operation operation) {
+    static boolean leadsToWrites(NodeOperation operation) {
         return operation instanceof TransactionQuery.Read read
                 ? read.lock().isPresent()
                 : operation instanceof Command || operation instanceof CommitRequest;
     }
 
-    static long writtenBytes(Operation operation) {
+    static long writtenBytes(NodeOperation operation) {
         long bytes = ProgramCall.bytesOf(operation);
         if (operation instanceof CommitRequest commit) bytes += commit.bytes();
         if (operation instanceof Command command)

@@ -1,6 +1,6 @@
 package io.capstan.overload.admission;
 
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 
 /// Slows the writes of a node's lanes while its store is behind, so that the store never has to
 /// stop. Lanes that write little do not notice it.
@@ -45,11 +45,11 @@ final class WritePace {
         this.backlog = backlog;
     }
 
-    boolean allows(Account lane, Operation next, long now) {
+    boolean allows(Account lane, NodeOperation next, long now) {
         return backlog == 0 || now >= lane.paidUntilNanos || !RequestClasses.leadsToWrites(next);
     }
 
-    void started(Account lane, Operation operation, long now) {
+    void started(Account lane, NodeOperation operation, long now) {
         long bytes = RequestClasses.writtenBytes(operation);
         if (bytes == 0) return;
         measure(lane, bytes, now);

@@ -10,9 +10,10 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.ServiceCall;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.ActorAddress;
@@ -165,7 +166,7 @@ public abstract class LogReplica<M extends TermMessage> implements Replica<TermM
     /// Only for protocols whose leader the system group appoints.
     protected void epochChanged(Bytes row) {}
 
-    protected void callAnswered(RequestId id, Outcome outcome) {}
+    protected void callAnswered(RequestId id, NodeOutcome outcome) {}
 
     // ------------------------------------------------------------------ inputs
 
@@ -192,7 +193,7 @@ public abstract class LogReplica<M extends TermMessage> implements Replica<TermM
             case ActorInput.DescriptorChanged<TermMessage>(ShardDescriptor descriptor) ->
                     descriptorChanged(descriptor);
             case ActorInput.EpochChanged<TermMessage>(Bytes row) -> epochChanged(row);
-            case ActorInput.CallAnswered<TermMessage>(RequestId id, Outcome outcome) ->
+            case ActorInput.CallAnswered<TermMessage>(RequestId id, NodeOutcome outcome) ->
                     callAnswered(id, outcome);
         }
     }
@@ -295,7 +296,7 @@ public abstract class LogReplica<M extends TermMessage> implements Replica<TermM
             case AdminOperation.FindMiddleKey _ -> state.redirect(request.id());
             case AdminOperation.TransferLeadership operation ->
                     transfer.request(request, operation);
-            case AdminOperation.ClusterAdminOperation _, CommitRequest _ ->
+            case AdminOperation.ClusterAdminOperation _, ServiceCall _, CommitRequest _ ->
                     state.refuse(
                             request.id(),
                             ErrorCode.MALFORMED,

@@ -7,6 +7,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorEvent;
@@ -219,7 +220,7 @@ public class LogState {
     }
 
     public void refuse(RequestId id, ErrorCode code, String text) {
-        out.reply(id, new Outcome.Refused(code, text));
+        out.reply(id, new Refusal(code, text));
     }
 
     /// Redirects the client to the leader, or refuses the request if none is known.

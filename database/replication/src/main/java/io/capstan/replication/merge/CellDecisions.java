@@ -6,6 +6,7 @@ import io.capstan.core.id.ClientId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
@@ -85,7 +86,7 @@ final class CellDecisions {
                 write.room().isEmpty()
                         && operation.mutations().stream()
                                 .anyMatch(each -> !each.context().isEmpty());
-        Outcome.Refused refused = counts ? refusalOfIncrements(operation) : null;
+        Refusal refused = counts ? refusalOfIncrements(operation) : null;
         if (refused == null && write.isLate(state.now.hybrid().millis())) {
             Map<Bytes, Cells> read = new LinkedHashMap<>();
             Function<Bytes, Cells> cellsOf =
@@ -117,14 +118,14 @@ final class CellDecisions {
         return new CellWrite(rows, write.room());
     }
 
-    private static Outcome.@Nullable Refused refusalOfLate(
+    private static @Nullable Refusal refusalOfLate(
             CellWrite write, Function<Bytes, Cells> cellsOf) {
         for (Map.Entry<Bytes, Cells> row : write.rows().entrySet())
             if (ForgottenDeletions.mayHide(
                     row.getValue(),
                     cellsOf.apply(row.getKey()),
                     cellsOf.apply(CellKeys.headOf(row.getKey()))))
-                return new Outcome.Refused(
+                return new Refusal(
                         ErrorCode.VALUE_FULL,
                         "the write is older than deletions in its collection or partition that were too many to keep; use a later timestamp, or lower the table's gc_grace_seconds");
         return null;
@@ -135,19 +136,19 @@ final class CellDecisions {
         return new Outcome.Done(Result.WRITTEN, state.shard(), nothing, state.now.hybrid());
     }
 
-    private Outcome.@Nullable Refused refusalOfIncrements(Command.ConditionalWrite operation) {
+    private @Nullable Refusal refusalOfIncrements(Command.ConditionalWrite operation) {
         RequestTag tag = operation.tag();
         Bytes own = Increments.context(state.self);
         if (!operation.mutations().stream()
                 .allMatch(each -> each.context().isEmpty() || each.context().equals(own)))
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.CONTEXT_AHEAD,
                     "the increment names another replica than that of "
                             + state.node
                             + "; send it again when that replica is reachable");
         long margin = CLOCK_MARGIN * state.options.maxClockErrorMillis();
         if (log.writer().epoch() > 1 && tag.startTime().millis() <= state.startMillis() + margin)
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.CONTEXT_AHEAD,
                     state.node
                             + " has just restarted, and cannot tell whether it has counted the increment before; send a new one");
@@ -155,12 +156,12 @@ final class CellDecisions {
         Counted counted = byClient.get(tag.id().client());
         if (!tag.expiry().isAfter(forgottenUntil)
                 || (counted != null && tag.id().number() < counted.lowestAwaited))
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.FORGOTTEN,
                     "the increment " + tag.id() + " is no longer awaited; read the counter");
         if (remembered >= MAX_COUNTED
                 && (counted == null || tag.lowestAwaited() <= counted.lowestAwaited))
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.OVERLOADED,
                     remembered + " increments are open at " + state.node + "; retry later");
         return null;

@@ -2,7 +2,7 @@ package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
@@ -72,14 +72,13 @@ final class CellRowSizes {
     }
 
     /// Null if all rows have room. A write that only asks is then promised it.
-    Outcome.@Nullable Refused admit(
-            CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
+    @Nullable Refusal admit(CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
         while (!promises.isEmpty() && state.nanos() - promises.getFirst().untilNanos > 0)
             promises.removeFirst();
         for (Map.Entry<Bytes, Cells> each : write.rows().entrySet()) {
             if (!write.room().isEmpty())
                 forgetPromise(each.getKey(), each.getValue().encode().hashCode());
-            Outcome.Refused refused =
+            Refusal refused =
                     refusal(
                             each.getKey(),
                             rowOf.apply(each.getKey()),
@@ -91,7 +90,7 @@ final class CellRowSizes {
         return null;
     }
 
-    private Outcome.@Nullable Refused refusal(
+    private @Nullable Refusal refusal(
             Bytes key, @Nullable VersionedRow held, Cells written, boolean isPromised) {
         long weight = held == null ? 0 : held.weight();
         long promised = promisedBytes(key);
@@ -120,7 +119,7 @@ final class CellRowSizes {
                             + " bytes with its recent deletions; wait until those are purged (soonest with gc_grace_seconds = 0), or delete the whole collection or partition");
         return isPromised || stored + promised <= limit
                 ? null
-                : new Outcome.Refused(
+                : new Refusal(
                         ErrorCode.OVERLOADED,
                         "other batches are about to fill the row; retry later");
     }
@@ -211,7 +210,7 @@ final class CellRowSizes {
         return state.now.wall().millis() / 1000;
     }
 
-    private static Outcome.Refused full(String why) {
-        return new Outcome.Refused(ErrorCode.VALUE_FULL, why);
+    private static Refusal full(String why) {
+        return new Refusal(ErrorCode.VALUE_FULL, why);
     }
 }

@@ -4,11 +4,12 @@ import io.capstan.core.Bytes;
 import io.capstan.core.crdt.Archiving;
 import io.capstan.core.crdt.CrdtWrite;
 import io.capstan.core.crdt.Horizon;
+import io.capstan.core.crdt.UpdateRetries;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
@@ -99,11 +100,12 @@ final class CrdtWrites {
                             coordinator,
                             archiving(),
                             operation.tag(),
+                            UpdateRetries.lastRetried(request),
                             each,
                             rowOf.apply(each.key())));
             if (writes.getLast().isUnchecked()) check.request(each.key());
         }
-        Outcome.Refused refused = CrdtWrite.refusalOfAll(writes).orElse(null);
+        Refusal refused = CrdtWrite.refusalOfAll(writes).orElse(null);
         if (refused == null)
             return Optional.of(name ->
                     writes.stream()

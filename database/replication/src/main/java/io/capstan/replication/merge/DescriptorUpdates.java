@@ -14,7 +14,9 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
@@ -137,7 +139,7 @@ public final class DescriptorUpdates {
     }
 
     /// The system group has answered a change of the shard's row.
-    public void catalogAnswered(RequestId call, Outcome outcome) {
+    public void catalogAnswered(RequestId call, NodeOutcome outcome) {
         PendingChange one = pendingChange;
         if (one == null || !one.callId.equals(call)) return;
         pendingChange = null;
@@ -154,9 +156,9 @@ public final class DescriptorUpdates {
         else state.out.reply(one.requester.get(), failureOf(outcome));
     }
 
-    private Outcome failureOf(Outcome outcome) {
+    private NodeOutcome failureOf(NodeOutcome outcome) {
         if (outcome instanceof Outcome.Done)
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.MEMBER_CHANGE_REFUSED,
                     "shard "
                             + state.shard()

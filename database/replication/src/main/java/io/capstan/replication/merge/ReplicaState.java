@@ -13,8 +13,8 @@ import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Member;
@@ -318,7 +318,7 @@ public abstract class ReplicaState<M extends Message> {
     }
 
     public void refuse(RequestId id, ErrorCode code, String text) {
-        out.reply(id, new Outcome.Refused(code, text));
+        out.reply(id, new Refusal(code, text));
     }
 
     public void schedule(Timer timer, long nanos) {

@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.time.Dot;
@@ -56,7 +55,7 @@ public final class SiblingReplacement {
             Mutation change,
             @Nullable VersionedRow before,
             VectorClock past,
-            Optional<Outcome.Refused> refusal) {
+            Optional<Refusal> refusal) {
         VersionedRow toRow(MutationHeader name) {
             VersionedRow written = new VersionedRow(change.key(), name.version(change, past));
             return before == null ? written : ConflictRule.SIBLINGS.merge(before, written);
@@ -94,7 +93,7 @@ public final class SiblingReplacement {
 
     private static RowReplacement refused(Mutation change, ErrorCode code, String message) {
         return new RowReplacement(
-                change, null, VectorClock.EMPTY, Optional.of(new Outcome.Refused(code, message)));
+                change, null, VectorClock.EMPTY, Optional.of(new Refusal(code, message)));
     }
 
     // ---- contexts ---------------------------------------------------------------------------
@@ -138,7 +137,7 @@ public final class SiblingReplacement {
 
     // ---- limits -----------------------------------------------------------------------------
 
-    private Optional<Outcome.Refused> checkSize(
+    private Optional<Refusal> checkSize(
             Mutation change, @Nullable VersionedRow before, VectorClock past) {
         // Expired values take space until they are replaced.
         List<RowVersion> had = before == null ? List.of() : before.storedValues();
@@ -168,7 +167,7 @@ public final class SiblingReplacement {
         return Optional.empty();
     }
 
-    private Optional<Outcome.Refused> checkSize(Bytes key, int values, int bytes) {
+    private Optional<Refusal> checkSize(Bytes key, int values, int bytes) {
         state.mark(SiblingMark.SIBLINGS_FULL);
         return Refusal.refused(
                 ErrorCode.TOO_MANY_SIBLINGS,

@@ -5,8 +5,8 @@ import io.capstan.core.crdt.Horizon;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
@@ -247,7 +247,7 @@ public final class SiblingWrites {
         for (Mutation change : each.changes.values()) {
             SiblingReplacement.RowReplacement step =
                     replacement.replace(change, newest(each, change.key()));
-            Optional<Outcome.Refused> refused = step.refusal();
+            Optional<Refusal> refused = step.refusal();
             if (refused.isPresent()) {
                 state.out.reply(each.request.id(), refused.get());
                 return;

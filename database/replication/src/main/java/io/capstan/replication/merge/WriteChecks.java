@@ -7,7 +7,7 @@ import io.capstan.core.crdt.CrdtWrite;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.ConflictRule;
@@ -16,9 +16,9 @@ import java.util.Optional;
 /// The reasons to refuse a write that hold in every leaderless table. Each check is empty if the
 /// write passes it.
 public record WriteChecks(ReplicaState<?> state, LocalLog log) {
-    public Optional<Outcome.Refused> ofRows(Command.ConditionalWrite operation) {
+    public Optional<Refusal> ofRows(Command.ConditionalWrite operation) {
         if (state.policy.conflict() == ConflictRule.CRDT) {
-            Optional<Outcome.Refused> invalid = CrdtWrite.refusal(operation.mutations());
+            Optional<Refusal> invalid = CrdtWrite.refusal(operation.mutations());
             if (invalid.isPresent()) return invalid;
         }
         if (state.policy.conflict() == ConflictRule.SIBLINGS)
@@ -41,7 +41,7 @@ public record WriteChecks(ReplicaState<?> state, LocalLog log) {
         return Optional.empty();
     }
 
-    public Optional<Outcome.Refused> ofTime(RequestTag tag) {
+    public Optional<Refusal> ofTime(RequestTag tag) {
         long ahead = tag.startTime().millis() - state.now.wall().millis();
         long maxAheadMillis = 2 * state.options.maxClockErrorMillis();
         if (ahead > maxAheadMillis)
@@ -74,7 +74,7 @@ public record WriteChecks(ReplicaState<?> state, LocalLog log) {
     }
 
     /// `waiting`: how many writes are pending here.
-    public Optional<Outcome.Refused> ofNode(Command.ConditionalWrite operation, int waiting) {
+    public Optional<Refusal> ofNode(Command.ConditionalWrite operation, int waiting) {
         if (!state.hasRoomFor(operation))
             return refused(
                     ErrorCode.DISK_FULL,

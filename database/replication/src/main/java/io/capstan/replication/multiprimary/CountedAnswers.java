@@ -1,5 +1,6 @@
 package io.capstan.replication.multiprimary;
 
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
@@ -65,7 +66,7 @@ final class CountedAnswers {
         return true;
     }
 
-    private Outcome failureOf(Request request) {
+    private NodeOutcome failureOf(Request request) {
         if (request.operation() instanceof Query)
             return state.tooFewReplicas(request.replicaCount());
         if (!state.isMember())

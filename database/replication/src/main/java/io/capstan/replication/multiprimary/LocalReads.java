@@ -72,7 +72,7 @@ final class LocalReads {
     }
 
     void read(Request request, Query query) {
-        Optional<Outcome.Refused> refused = check(request);
+        Optional<Refusal> refused = check(request);
         if (refused.isPresent()) {
             state.out.reply(request.id(), refused.get());
             return;
@@ -86,7 +86,7 @@ final class LocalReads {
         if (!proceed(read)) waiting.add(read);
     }
 
-    private Optional<Outcome.Refused> check(Request request) {
+    private Optional<Refusal> check(Request request) {
         if (request.level() instanceof Consistency.Linearizable)
             return Refusal.refused(
                     ErrorCode.LEVEL_UNAVAILABLE,
@@ -105,7 +105,7 @@ final class LocalReads {
 
     /// Returns false if the read must wait.
     private boolean proceed(PendingRead read) {
-        Optional<Outcome.Refused> leaving = reports.refusalToServe();
+        Optional<Refusal> leaving = reports.refusalToServe();
         if (leaving.isPresent()) {
             state.out.reply(read.request.id(), leaving.get());
             return true;

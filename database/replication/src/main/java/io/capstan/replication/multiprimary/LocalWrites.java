@@ -65,7 +65,7 @@ final class LocalWrites {
     }
 
     void write(Request request, Command.ConditionalWrite operation) {
-        Optional<Outcome.Refused> refused =
+        Optional<Refusal> refused =
                 checkConditions(operation)
                         .or(() -> checks.ofRows(operation))
                         .or(() -> checks.ofNode(operation, pending() + answers.size()))
@@ -78,7 +78,7 @@ final class LocalWrites {
         else siblingWrites.readRows(request, operation);
     }
 
-    private static Optional<Outcome.Refused> checkConditions(Command.ConditionalWrite operation) {
+    private static Optional<Refusal> checkConditions(Command.ConditionalWrite operation) {
         if (operation.conditions().isEmpty()) return Optional.empty();
         return Refusal.refused(
                 ErrorCode.LEVEL_UNAVAILABLE,
@@ -94,7 +94,7 @@ final class LocalWrites {
     private void accept(
             Request request, Command.ConditionalWrite operation, SiblingWrites.RowBuilder rows) {
         LatestWrites past = SessionPast.of(request.token()).causal();
-        Optional<Outcome.Refused> refused =
+        Optional<Refusal> refused =
                 reports.refusalToServe()
                         .or(() -> checks.ofTime(operation.tag()))
                         .or(() -> checkToken(past));
@@ -120,7 +120,7 @@ final class LocalWrites {
     }
 
     /// Readers inherit the times of the token, and would wait for them.
-    private Optional<Outcome.Refused> checkToken(LatestWrites past) {
+    private Optional<Refusal> checkToken(LatestWrites past) {
         long ahead = past.newest().millis() - state.now.hybrid().millis();
         if (ahead <= MAX_TOKEN_LEAD * state.options.maxClockErrorMillis()) return Optional.empty();
         return Refusal.refused(

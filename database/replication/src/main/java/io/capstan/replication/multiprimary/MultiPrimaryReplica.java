@@ -9,10 +9,11 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.ServiceCall;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Member;
@@ -177,7 +178,9 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
                     reconfiguration.adopt(row);
             case ActorInput.PolicyChanged<MultiPrimaryMessage>(PolicyChange change) ->
                     reconfiguration.policyChanged(change);
-            case ActorInput.CallAnswered<MultiPrimaryMessage>(RequestId call, Outcome outcome) ->
+            case ActorInput.CallAnswered<MultiPrimaryMessage>(
+                            RequestId call,
+                            NodeOutcome outcome) ->
                     reconfiguration.updates.catalogAnswered(call, outcome);
         }
     }
@@ -265,7 +268,8 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
                     state.out.reply(request.id(), reports.refusalToServe().orElseThrow());
             case AdminOperation.TransferLeadership _,
                     AdminOperation.BoundsStep _,
-                    AdminOperation.ClusterAdminOperation _ ->
+                    AdminOperation.ClusterAdminOperation _,
+                    ServiceCall _ ->
                     state.refuse(
                             request.id(),
                             ErrorCode.TRANSFER_REFUSED,

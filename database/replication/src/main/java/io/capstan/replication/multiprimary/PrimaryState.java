@@ -3,7 +3,6 @@ package io.capstan.replication.multiprimary;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Member;
 import io.capstan.kernel.actor.ActorEvent;
@@ -60,7 +59,7 @@ final class PrimaryState extends ReplicaState<MultiPrimaryMessage> {
     }
 
     /// Why the request cannot get the number of replicas that it names; empty if it can.
-    Optional<Outcome.Refused> refusalOf(ReplicaCount count) {
+    Optional<Refusal> refusalOf(ReplicaCount count) {
         int replicas = descriptor.configuration().voters().size();
         if (count.isLocal() || count.number() > replicas)
             return Refusal.refused(
@@ -73,8 +72,8 @@ final class PrimaryState extends ReplicaState<MultiPrimaryMessage> {
         return Optional.of(tooFewReplicas(count));
     }
 
-    Outcome.Refused tooFewReplicas(ReplicaCount count) {
-        return new Outcome.Refused(
+    Refusal tooFewReplicas(ReplicaCount count) {
+        return new Refusal(
                 ErrorCode.NO_QUORUM,
                 "the request asks for "
                         + count

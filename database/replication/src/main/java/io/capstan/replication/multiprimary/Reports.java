@@ -2,7 +2,6 @@ package io.capstan.replication.multiprimary;
 
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Member;
 import io.capstan.kernel.actor.ActorAddress;
@@ -53,7 +52,7 @@ final class Reports {
 
     /// Why this replica answers no client at present; empty if it does. A new replica could be
     /// removed again without handing over its writes.
-    Optional<Outcome.Refused> refusalToServe() {
+    Optional<Refusal> refusalToServe() {
         if (state.isMember() && !state.isCatchingUp() && !isSealed()) return Optional.empty();
         // A copy takes long. After this code, the router asks another replica without a pause.
         ErrorCode code = state.isCatchingUp() ? ErrorCode.LEVEL_UNPROVEN : ErrorCode.SHARD_MOVED;

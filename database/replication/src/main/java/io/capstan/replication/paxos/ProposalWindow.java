@@ -3,7 +3,7 @@ package io.capstan.replication.paxos;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
@@ -54,7 +54,7 @@ final class ProposalWindow {
         }
     }
 
-    private boolean mustWait(Operation operation) {
+    private boolean mustWait(NodeOperation operation) {
         if (waiting.isEmpty()) return operation instanceof Command && isClosed();
         return !(operation instanceof Query) || operation instanceof TransactionQuery;
     }

@@ -12,6 +12,7 @@ import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.ServiceCall;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
@@ -238,7 +239,7 @@ final class PbftReplica implements Replica<PbftMessage> {
                             id,
                             ErrorCode.ALTER_REFUSED,
                             "has replication=pbft, whose shards do not split or merge");
-            case AdminOperation.ClusterAdminOperation _, CommitRequest _ ->
+            case AdminOperation.ClusterAdminOperation _, ServiceCall _, CommitRequest _ ->
                     state.refuse(
                             id,
                             ErrorCode.MALFORMED,

@@ -6,7 +6,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.Lie;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.Outbox;
@@ -247,7 +247,7 @@ final class PbftState {
     }
 
     void refuse(RequestId id, ErrorCode code, String why) {
-        out.reply(id, new Outcome.Refused(code, "shard " + shard + " " + why));
+        out.reply(id, new Refusal(code, "shard " + shard + " " + why));
     }
 
     /// Only for what no honest replica sends, however slow or often restarted.

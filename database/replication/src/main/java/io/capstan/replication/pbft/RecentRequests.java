@@ -2,6 +2,7 @@ package io.capstan.replication.pbft;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.RequestId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.kernel.actor.CommandResult;
@@ -25,7 +26,7 @@ final class RecentRequests {
         /// The host will answer it when it is applied.
         record Applying() implements State {}
 
-        record Applied(Outcome outcome) implements State {}
+        record Applied(NodeOutcome outcome) implements State {}
 
         /// A read whose batch came first.
         record Unanswered(long index) implements State {}
@@ -62,7 +63,7 @@ final class RecentRequests {
             put(digest, isKept(result.outcome()) ? new State.Applied(result.outcome()) : KNOWN);
     }
 
-    private static boolean isKept(Outcome outcome) {
+    private static boolean isKept(NodeOutcome outcome) {
         return !(outcome instanceof Outcome.Done done
                         && done.result() instanceof Result.ConditionFailed failed)
                 || failed.actual().stream()

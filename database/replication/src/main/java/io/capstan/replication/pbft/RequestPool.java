@@ -5,6 +5,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
@@ -73,7 +74,7 @@ final class RequestPool {
         Bytes digest = Batch.digestOfCommand(encoded);
         RecentRequests.State known = recent.of(digest);
         if (known instanceof RecentRequests.State.Applying) return;
-        if (known instanceof RecentRequests.State.Applied(Outcome outcome)) {
+        if (known instanceof RecentRequests.State.Applied(NodeOutcome outcome)) {
             state.mark(PbftMark.LATE_REQUEST_ANSWERED);
             state.out.reply(request.id(), outcome);
         } else if (encoded.length() > Batch.MAX_BYTES - 2 * Batch.OVERHEAD_BYTES) {

@@ -3,7 +3,7 @@ package io.capstan.replication.primarybackup;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.quorum.Quorum;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.Progress;
 import java.util.Comparator;
@@ -82,10 +82,10 @@ final class InSyncSet {
     }
 
     /// Why a write cannot get enough copies now; null if it can.
-    Outcome.@Nullable Refused refusalOfWrite() {
+    @Nullable Refusal refusalOfWrite() {
         if (available >= state.minInSync()) return null;
         state.mark(PrimaryBackupMark.WRITE_REFUSED_TOO_FEW);
-        return new Outcome.Refused(
+        return new Refusal(
                 ErrorCode.NO_QUORUM,
                 "shard "
                         + state.shard()

@@ -9,9 +9,9 @@ import io.capstan.core.quorum.Quorum;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.kernel.actor.ActorAddress;
@@ -172,7 +172,7 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
     @Override
     protected void requested(Request request) {
         quiescence.requested();
-        Outcome.Refused refusal =
+        Refusal refusal =
                 state.role instanceof Leader leader
                         ? refusal(primary(leader).inSync(), request.operation())
                         : needsPrimary(request) ? takeover.refusalWithoutCandidate() : null;
@@ -188,7 +188,7 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
                 || request.level() instanceof Consistency.Linearizable;
     }
 
-    private Outcome.@Nullable Refused refusal(InSyncSet inSync, Operation operation) {
+    private @Nullable Refusal refusal(InSyncSet inSync, NodeOperation operation) {
         if (operation instanceof Command) return inSync.refusalOfWrite();
         // The change cannot even begin while commits wait for the members that it removes.
         if (operation instanceof AdminOperation.ChangeMembers change)
@@ -199,7 +199,7 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
         if (operation instanceof AdminOperation.TransferLeadership(ReplicaId to)
                 && own.isVoter(to)
                 && !own.row.inSync().contains(to))
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.TRANSFER_REFUSED,
                     to
                             + " of shard "

@@ -2,7 +2,7 @@ package io.capstan.replication.primarybackup;
 
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Member;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.Liveness;
@@ -69,13 +69,13 @@ final class Takeover {
     }
 
     /// Why a request that needs a primary would wait in vain; null if one may come.
-    Outcome.@Nullable Refused refusalWithoutCandidate() {
+    @Nullable Refusal refusalWithoutCandidate() {
         if (!state.row.exists() || state.uninitialized || state.isInSync()) return null;
         SortedSet<ReplicaId> inSync = state.row.inSync();
         if (replica.electionTimer.isBoundToLeader()
                 || inSync.stream().anyMatch(other -> state.livenessOf(other) != Liveness.DEAD))
             return null;
-        return new Outcome.Refused(
+        return new Refusal(
                 ErrorCode.NO_LEADER,
                 "shard "
                         + state.shard()

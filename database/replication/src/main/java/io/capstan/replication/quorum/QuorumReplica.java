@@ -9,10 +9,11 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.ServiceCall;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Member;
@@ -178,7 +179,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                     reconfiguration.adoptDescriptor(row);
             case ActorInput.PolicyChanged<QuorumMessage>(PolicyChange change) ->
                     policyTransition.stageReached(change);
-            case ActorInput.CallAnswered<QuorumMessage>(RequestId call, Outcome outcome) ->
+            case ActorInput.CallAnswered<QuorumMessage>(RequestId call, NodeOutcome outcome) ->
                     reconfiguration.updates.catalogAnswered(call, outcome);
         }
         reconfiguration.advance();
@@ -353,7 +354,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                     reconfiguration.updates.changeRequested(request, change);
             case AdminOperation.TransferLeadership _,
                     AdminOperation.BoundsStep _,
-                    AdminOperation.ClusterAdminOperation _ ->
+                    AdminOperation.ClusterAdminOperation _,
+                    ServiceCall _ ->
                     state.refuse(
                             request.id(),
                             ErrorCode.TRANSFER_REFUSED,

@@ -9,7 +9,9 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.LatestWrites;
 import io.capstan.core.time.VectorClock;
@@ -19,8 +21,8 @@ import org.junit.jupiter.api.Test;
 class MultiPrimaryTest {
     private final TestPrimaries group = new TestPrimaries();
 
-    private static ErrorCode codeOf(Outcome outcome) {
-        return ((Outcome.Refused) outcome).code();
+    private static ErrorCode codeOf(NodeOutcome outcome) {
+        return ((Refusal) outcome).code();
     }
 
     @Test

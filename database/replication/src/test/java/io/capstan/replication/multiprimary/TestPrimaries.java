@@ -14,6 +14,7 @@ import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -182,11 +183,11 @@ final class TestPrimaries {
     }
 
     /// Waits for the answer.
-    Outcome get(long number, String key, SessionToken token) {
+    NodeOutcome get(long number, String key, SessionToken token) {
         return get(number, key, token, Consistency.CAUSAL);
     }
 
-    Outcome get(long number, String key, SessionToken token, Consistency level) {
+    NodeOutcome get(long number, String key, SessionToken token, Consistency level) {
         at(number).replies.clear();
         request(number, level, token, _ -> new Query.Get(List.of(Bytes.utf8(key))));
         for (int i = 0; i < 100 && at(number).replies.isEmpty(); i++) pass(10);

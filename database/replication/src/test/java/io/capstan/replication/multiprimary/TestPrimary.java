@@ -6,7 +6,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
@@ -44,7 +44,7 @@ import java.util.TreeMap;
 /// One replica with its disk and its rows in memory. [TestPrimaries] carries its messages.
 final class TestPrimary implements Outbox<MultiPrimaryMessage> {
     final long number;
-    final List<Outcome> replies = new ArrayList<>();
+    final List<NodeOutcome> replies = new ArrayList<>();
     final List<Request> calls = new ArrayList<>();
     final TreeMap<Bytes, VersionedRow> rows = new TreeMap<>();
     VectorClock released = VectorClock.EMPTY;
@@ -203,7 +203,7 @@ final class TestPrimary implements Outbox<MultiPrimaryMessage> {
     }
 
     @Override
-    public void reply(RequestId id, Outcome outcome) {
+    public void reply(RequestId id, NodeOutcome outcome) {
         replies.add(outcome);
     }
 

@@ -14,8 +14,8 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
@@ -287,7 +287,7 @@ final class Acceptors {
         public void answerQuery(RequestId id, Position notBefore, ReplicaEvidence evidence) {}
 
         @Override
-        public void reply(RequestId id, Outcome outcome) {}
+        public void reply(RequestId id, NodeOutcome outcome) {}
 
         @Override
         public void call(Request request) {}

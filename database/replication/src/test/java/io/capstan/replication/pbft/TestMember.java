@@ -12,7 +12,7 @@ import io.capstan.core.locality.Localities;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
@@ -65,7 +65,7 @@ final class TestMember {
     final List<Command> applied = new ArrayList<>();
     final List<ActorEvent> events = new ArrayList<>();
     final List<RequestId> answeredQueries = new ArrayList<>();
-    final List<Outcome> replies = new ArrayList<>();
+    final List<NodeOutcome> replies = new ArrayList<>();
     boolean isDiskStalled;
     Replica<PbftMessage> replica;
 
@@ -269,7 +269,7 @@ final class TestMember {
         }
 
         @Override
-        public void reply(RequestId id, Outcome outcome) {
+        public void reply(RequestId id, NodeOutcome outcome) {
             replies.add(outcome);
         }
 

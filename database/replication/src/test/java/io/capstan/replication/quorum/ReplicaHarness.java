@@ -16,8 +16,8 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
@@ -88,7 +88,7 @@ public final class ReplicaHarness implements NoOpOutbox {
     private final List<SentMessage> sent = new ArrayList<>();
     private final TreeMap<Bytes, VersionedRow> rows = new TreeMap<>();
     private final Map<Long, FetchRequest.Rows> pendingLookups = new LinkedHashMap<>();
-    public final List<Outcome> replies = new ArrayList<>();
+    public final List<NodeOutcome> replies = new ArrayList<>();
 
     /// The last delay of each timer that the replica has set.
     public final Map<Timer, Duration> timers = new LinkedHashMap<>();
@@ -370,7 +370,7 @@ public final class ReplicaHarness implements NoOpOutbox {
     }
 
     @Override
-    public void reply(RequestId id, Outcome outcome) {
+    public void reply(RequestId id, NodeOutcome outcome) {
         replies.add(outcome);
     }
 }

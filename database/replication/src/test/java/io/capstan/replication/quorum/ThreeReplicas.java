@@ -16,6 +16,7 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
@@ -74,7 +75,7 @@ public final class ThreeReplicas {
     private boolean partitioned;
     private long millis = 1_000_000;
     private long requests;
-    private Outcome outcome = new Outcome.Unknown("nobody has answered");
+    private NodeOutcome outcome = new Outcome.Unknown("nobody has answered");
 
     public ThreeReplicas(ConflictRule conflict) {
         this.conflict = conflict;
@@ -112,11 +113,11 @@ public final class ThreeReplicas {
     }
 
     /// Sends a write of a new client.
-    public Outcome write(int replica, Mutation mutation) {
+    public NodeOutcome write(int replica, Mutation mutation) {
         return write(replica, new RequestId(new ClientId(++requests), 1), mutation);
     }
 
-    public Outcome write(int replica, RequestId id, Mutation mutation) {
+    public NodeOutcome write(int replica, RequestId id, Mutation mutation) {
         millis++;
         HybridTime begun = HybridTime.ofMillis(1_000_000 + id.client().value());
         RequestTag tag = new RequestTag(id, 0, begun, HybridTime.ofMillis(millis + 10_000));
@@ -135,7 +136,7 @@ public final class ThreeReplicas {
     public List<Row> read(int replica, ReplicaCount replies, Bytes key) {
         RequestId id = new RequestId(new ClientId(++requests), 1);
         RequestTag tag = new RequestTag(id, 0, HybridTime.ofMillis(millis + 10_000));
-        Outcome found =
+        NodeOutcome found =
                 ask(replica, tag, replies, Consistency.EVENTUAL, new Query.Get(List.of(key)));
         return ((Result.Rows) ((Outcome.Done) found).result()).rows();
     }
@@ -145,7 +146,7 @@ public final class ThreeReplicas {
         RequestId id = new RequestId(new ClientId(++requests), 1);
         RequestTag tag = new RequestTag(id, 0, HybridTime.ofMillis(millis + 10_000));
         Consistency level = new Consistency.Bounded(bound);
-        Outcome found = ask(replica, tag, ReplicaCount.ONE, level, new Query.Get(List.of(key)));
+        NodeOutcome found = ask(replica, tag, ReplicaCount.ONE, level, new Query.Get(List.of(key)));
         return ((Outcome.Done) found).evidence().answered();
     }
 
@@ -183,7 +184,7 @@ public final class ThreeReplicas {
         millis += time.toMillis();
     }
 
-    private Outcome ask(
+    private NodeOutcome ask(
             int replica,
             RequestTag tag,
             ReplicaCount replies,
@@ -307,7 +308,7 @@ public final class ThreeReplicas {
         }
 
         @Override
-        public void reply(RequestId id, Outcome answer) {
+        public void reply(RequestId id, NodeOutcome answer) {
             outcome = answer;
         }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.replication.log.LogMessage;
 import java.time.Duration;
 import java.util.List;
@@ -48,10 +48,10 @@ final class LeadershipTransferTest {
         group.runUntilIdle();
         var transfer = group.administer(1, new AdminOperation.TransferLeadership(r(3)));
         var put = group.put(1, "b");
-        Outcome.Refused refused = (Outcome.Refused) group.outcomes(put).getFirst();
+        Refusal refused = (Refusal) group.outcomes(put).getFirst();
         assertThat(refused.code()).isEqualTo(ErrorCode.NO_LEADER);
         group.advance(Duration.ofMillis(1100));
-        Outcome.Refused failed = (Outcome.Refused) group.outcomes(transfer).getFirst();
+        Refusal failed = (Refusal) group.outcomes(transfer).getFirst();
         assertThat(failed.code()).isEqualTo(ErrorCode.TRANSFER_REFUSED);
         assertThat(failed.message()).contains("r3 did not take over in time");
         var again = group.put(1, "c");
@@ -65,7 +65,7 @@ final class LeadershipTransferTest {
         group.elect(1);
         for (long id : new long[] {1, 4, 9}) {
             var transfer = group.administer(1, new AdminOperation.TransferLeadership(r(id)));
-            assertThat(((Outcome.Refused) group.outcomes(transfer).getFirst()).code())
+            assertThat(((Refusal) group.outcomes(transfer).getFirst()).code())
                     .isEqualTo(ErrorCode.TRANSFER_REFUSED);
         }
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.actor.ResourcePressure;
@@ -217,7 +218,7 @@ final class LogReplicationTest {
         assertThat(group.outcomes(tooMuch))
                 .singleElement()
                 .satisfies(outcome -> {
-                    Outcome.Refused refused = (Outcome.Refused) outcome;
+                    Refusal refused = (Refusal) outcome;
                     assertThat(refused.code()).isEqualTo(ErrorCode.OVERLOADED);
                     assertThat(refused.message()).startsWith("shard s7");
                 });
@@ -270,7 +271,7 @@ final class LogReplicationTest {
         group.advance(Duration.ofSeconds(3));
         assertThat(group.outcomes(lost)).hasSize(1).first().isInstanceOf(Outcome.Unknown.class);
         var never = group.put(1, "never");
-        assertThat(group.outcomes(never)).hasSize(1).first().isInstanceOf(Outcome.Refused.class);
+        assertThat(group.outcomes(never)).hasSize(1).first().isInstanceOf(Refusal.class);
         group.heal();
         group.advance(Duration.ofSeconds(3));
         assertThat(group.outcomes(lost)).hasSize(1);

@@ -13,6 +13,7 @@ import io.capstan.core.request.AdminOperation.MemberChange.AddVoter;
 import io.capstan.core.request.AdminOperation.MemberChange.Remove;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.Member;
@@ -196,8 +197,7 @@ final class MembershipTest {
         TestGroup group = TestGroup.of(3);
         group.elect(1);
         var wish = new AdminOperation.ChangeMembers(7, List.of(new Remove(r(3))));
-        Outcome.Refused refused =
-                (Outcome.Refused) group.outcomes(group.administer(1, wish)).getFirst();
+        Refusal refused = (Refusal) group.outcomes(group.administer(1, wish)).getFirst();
         assertThat(refused.code()).isEqualTo(ErrorCode.MEMBER_CHANGE_REFUSED);
         assertThat(refused.message()).contains("epoch 1, not 7");
     }
@@ -208,7 +208,7 @@ final class MembershipTest {
         group.elect(1);
         group.change(1, new AddLearner(member(4)));
         var second = group.change(1, new Remove(r(3)));
-        assertThat(((Outcome.Refused) group.outcomes(second).getFirst()).message())
+        assertThat(((Refusal) group.outcomes(second).getFirst()).message())
                 .contains("changing its members already");
     }
 
@@ -227,7 +227,7 @@ final class MembershipTest {
     }
 
     private static String refusalReason(TestGroup group, AdminOperation.MemberChange... changes) {
-        return ((Outcome.Refused) group.outcomes(group.change(1, changes)).getFirst()).message();
+        return ((Refusal) group.outcomes(group.change(1, changes)).getFirst()).message();
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.capstan.replication.raft;
 
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
@@ -33,7 +33,7 @@ sealed interface OutboxCall {
 
     record Serve(RequestId id, long notBefore, ReplicaEvidence evidence) implements OutboxCall {}
 
-    record Reply(RequestId id, Outcome outcome) implements OutboxCall {}
+    record Reply(RequestId id, NodeOutcome outcome) implements OutboxCall {}
 
     record Call(Request request) implements OutboxCall {}
 

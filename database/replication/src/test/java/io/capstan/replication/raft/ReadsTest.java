@@ -12,6 +12,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.time.CurrentTime;
@@ -221,7 +222,7 @@ final class ReadsTest {
         group.partition(3L);
         var read = group.read(3, NEW);
         group.advance(Duration.ofSeconds(6));
-        Outcome.Refused refused = (Outcome.Refused) group.outcomes(read).getFirst();
+        Refusal refused = (Refusal) group.outcomes(read).getFirst();
         assertThat(refused.code()).isIn(ErrorCode.NO_LEADER, ErrorCode.NO_QUORUM);
         assertThat(refused.message()).contains("shard s7", "n3", "eventual");
     }
@@ -239,7 +240,7 @@ final class ReadsTest {
         group.read(1, NEW);
         group.read(1, NEW);
         var third = group.read(1, NEW);
-        assertThat(((Outcome.Refused) group.outcomes(third).getFirst()).code())
+        assertThat(((Refusal) group.outcomes(third).getFirst()).code())
                 .isEqualTo(ErrorCode.OVERLOADED);
     }
 
@@ -327,7 +328,7 @@ final class ReadsTest {
                         HybridTime.MAX);
         var read = group.read(1, Consistency.MONOTONIC_READS, lost);
         assertThat(group.served(read)).isEmpty();
-        assertThat(((Outcome.Refused) group.outcomes(read).getFirst()).code())
+        assertThat(((Refusal) group.outcomes(read).getFirst()).code())
                 .isEqualTo(ErrorCode.HISTORY_LOST);
     }
 
@@ -412,7 +413,7 @@ final class ReadsTest {
         group.partition(3L);
         var digest = group.digest(3, group.get(3).now().hybrid().plusMillis(100));
         group.advance(Duration.ofSeconds(6));
-        Outcome.Refused refused = (Outcome.Refused) group.outcomes(digest).getFirst();
+        Refusal refused = (Refusal) group.outcomes(digest).getFirst();
         assertThat(refused.code()).isEqualTo(ErrorCode.LEVEL_UNPROVEN);
         assertThat(refused.message()).contains("r3", "n3");
     }

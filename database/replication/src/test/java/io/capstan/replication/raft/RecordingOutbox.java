@@ -2,7 +2,7 @@ package io.capstan.replication.raft;
 
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
@@ -76,7 +76,7 @@ final class RecordingOutbox implements Outbox<TermMessage> {
     }
 
     @Override
-    public void reply(RequestId id, Outcome outcome) {
+    public void reply(RequestId id, NodeOutcome outcome) {
         effects.add(new OutboxCall.Reply(id, outcome));
     }
 

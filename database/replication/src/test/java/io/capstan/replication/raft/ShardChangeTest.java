@@ -13,8 +13,8 @@ import io.capstan.core.locality.Localities;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange.Remove;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.ShardChange;
 import io.capstan.core.time.HybridTime;
@@ -43,7 +43,7 @@ final class ShardChangeTest {
     }
 
     private String refusal(RequestId id) {
-        return ((Outcome.Refused) group.outcomes(id).getFirst()).message();
+        return ((Refusal) group.outcomes(id).getFirst()).message();
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -297,8 +298,8 @@ final class TestGroup {
     }
 
     /// The outcomes of a request at all members.
-    List<Outcome> outcomes(RequestId id) {
-        List<Outcome> found = new ArrayList<>();
+    List<NodeOutcome> outcomes(RequestId id) {
+        List<NodeOutcome> found = new ArrayList<>();
         for (TestMember member : members.values())
             for (TestMember.RequestOutcome one : member.answers)
                 if (one.id().equals(id)) found.add(one.outcome());
@@ -313,7 +314,7 @@ final class TestGroup {
     }
 
     boolean isDone(RequestId id) {
-        List<Outcome> found = outcomes(id);
+        List<NodeOutcome> found = outcomes(id);
         return found.size() == 1 && found.getFirst() instanceof Outcome.Done;
     }
 

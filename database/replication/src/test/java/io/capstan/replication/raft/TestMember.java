@@ -9,6 +9,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Result;
@@ -41,7 +42,7 @@ import java.util.TreeMap;
 /// Nothing is durable before [#sync] unless `autoSync`; every message goes through [TestGroup].
 final class TestMember {
     /// The answers to requests, oldest first: outcomes of writes, and reads served.
-    record RequestOutcome(RequestId id, Outcome outcome) {}
+    record RequestOutcome(RequestId id, NodeOutcome outcome) {}
 
     record ServedRead(RequestId id, long index, List<String> state, ReplicaEvidence evidence) {}
 
@@ -156,7 +157,8 @@ final class TestMember {
                 serving.add(serve);
                 serve();
             }
-            case OutboxCall.Reply(RequestId request, Outcome outcome) -> answer(request, outcome);
+            case OutboxCall.Reply(RequestId request, NodeOutcome outcome) ->
+                    answer(request, outcome);
             case OutboxCall.Call c -> throw new IllegalStateException("raft calls nobody");
             case OutboxCall.Fetch(long _, FetchRequest.StoredChunks _) when isStoreStalled -> {}
             case OutboxCall.Fetch(long ticket, FetchRequest what) ->
@@ -169,7 +171,7 @@ final class TestMember {
         }
     }
 
-    private void answer(RequestId request, Outcome outcome) {
+    private void answer(RequestId request, NodeOutcome outcome) {
         commands.remove(request);
         answers.add(new RequestOutcome(request, outcome));
     }
@@ -179,7 +181,7 @@ final class TestMember {
         Mutation.Put put = (Mutation.Put) operation.mutations().getFirst();
         disk.state.add(put.value().utf8());
         if (commands.remove(operation.tag().id()) != null) {
-            Outcome done =
+            NodeOutcome done =
                     new Outcome.Done(
                             Result.WRITTEN,
                             address.shard(),

@@ -1,7 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.core.wire.WireReader;
@@ -45,12 +45,12 @@ final class ClientRecord {
         until = HybridTime.max(until, expiry);
     }
 
-    Optional<Outcome> outcomeOf(long number) {
+    Optional<NodeOutcome> outcomeOf(long number) {
         return Optional.ofNullable(outcomes.get(number))
                 .map(encoded -> OutcomeCodec.INSTANCE.read(new WireReader(encoded)));
     }
 
-    void record(long number, Outcome outcome) {
+    void record(long number, NodeOutcome outcome) {
         WireWriter out = new WireWriter(32);
         OutcomeCodec.INSTANCE.write(outcome, out);
         put(number, out.bytes());

@@ -4,7 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
@@ -54,7 +56,7 @@ final class DedupRecords {
     }
 
     /// The answer if the command must not be applied; empty if it must be.
-    Optional<Outcome> answerWithoutApplying(RequestTag tag, HybridTime stamp) {
+    Optional<NodeOutcome> answerWithoutApplying(RequestTag tag, HybridTime stamp) {
         removeExpired(stamp);
         if (stamp.isAfter(tag.expiry())) return Optional.of(expired(tag, stamp));
         ClientRecord record = clients.get(tag.id().client());
@@ -67,7 +69,7 @@ final class DedupRecords {
 
     /// Remembers how a command was answered. Of a condition that failed, without the row that it
     /// found: that may be a mebibyte, and the record may live for a day.
-    void record(RequestTag tag, Outcome outcome) {
+    void record(RequestTag tag, NodeOutcome outcome) {
         forgetAbandoned(tag).record(tag.id().number(), withoutRow(outcome));
     }
 
@@ -85,7 +87,7 @@ final class DedupRecords {
         return record;
     }
 
-    private static Outcome withoutRow(Outcome outcome) {
+    private static NodeOutcome withoutRow(NodeOutcome outcome) {
         return outcome instanceof Outcome.Done done
                         && done.result() instanceof Result.ConditionFailed failed
                 ? new Outcome.Done(
@@ -133,8 +135,8 @@ final class DedupRecords {
             digest.add(each.getKey().value()).add(each.getValue().encode());
     }
 
-    static Outcome expired(RequestTag tag, HybridTime stamp) {
-        return new Outcome.Refused(
+    static NodeOutcome expired(RequestTag tag, HybridTime stamp) {
+        return new Refusal(
                 ErrorCode.EXPIRED,
                 tag.id()
                         + " reached the log at "
@@ -144,8 +146,8 @@ final class DedupRecords {
                         + "; it had no effect, send a new request");
     }
 
-    private static Outcome forgotten(RequestTag tag, long lowest) {
-        return new Outcome.Refused(
+    private static NodeOutcome forgotten(RequestTag tag, long lowest) {
+        return new Refusal(
                 ErrorCode.FORGOTTEN,
                 tag.id()
                         + " is below "
@@ -154,9 +156,9 @@ final class DedupRecords {
                         + " effect");
     }
 
-    private static Optional<Outcome> tooManyClients(RequestTag tag) {
+    private static Optional<NodeOutcome> tooManyClients(RequestTag tag) {
         return Optional.of(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.OVERLOADED,
                         "the shard already remembers "
                                 + MAX_CLIENTS

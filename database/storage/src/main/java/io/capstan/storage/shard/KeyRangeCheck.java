@@ -5,7 +5,8 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
@@ -22,7 +23,7 @@ import java.util.function.Function;
 final class KeyRangeCheck {
     private KeyRangeCheck() {}
 
-    static Optional<Outcome> refusal(ShardDescriptor shard, Command command) {
+    static Optional<NodeOutcome> refusal(ShardDescriptor shard, Command command) {
         return switch (command) {
             case Command.ConditionalWrite operation ->
                     first(shard, operation.conditions(), Condition::key)
@@ -37,11 +38,11 @@ final class KeyRangeCheck {
         };
     }
 
-    static Optional<Outcome> refusal(ShardDescriptor shard, List<Bytes> keys) {
+    static Optional<NodeOutcome> refusal(ShardDescriptor shard, List<Bytes> keys) {
         return first(shard, keys, Function.identity());
     }
 
-    static Optional<Outcome> refusal(ShardDescriptor shard, RowsToRead target) {
+    static Optional<NodeOutcome> refusal(ShardDescriptor shard, RowsToRead target) {
         return switch (target) {
             case RowsToRead.Keys keys -> firstOutside(shard, keys.keys());
             case RowsToRead.Page page ->
@@ -59,7 +60,8 @@ final class KeyRangeCheck {
     }
 
     /// A page that was checked only up to the shard's end would miss a new row beyond it.
-    private static Optional<Outcome> refusalOfPages(ShardDescriptor shard, List<PageRead> pages) {
+    private static Optional<NodeOutcome> refusalOfPages(
+            ShardDescriptor shard, List<PageRead> pages) {
         for (PageRead page : pages)
             if (!overlap(shard.range(), page.routingKeys()).equals(Optional.of(page.routingKeys())))
                 return moved("part of the range " + page.routingKeys(), shard);
@@ -74,50 +76,49 @@ final class KeyRangeCheck {
         return Optional.of(new KeyRange(from, endsFirst ? one.until() : other.until()));
     }
 
-    static Optional<Outcome> frozen(ShardDescriptor shard) {
+    static Optional<NodeOutcome> frozen(ShardDescriptor shard) {
         return Optional.of(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.SHARD_MOVED,
                         shard.shard()
                                 + " is being merged into its neighbour; retry, and the request"
                                 + " will be routed again"));
     }
 
-    private static <T> Optional<Outcome> first(
+    private static <T> Optional<NodeOutcome> first(
             ShardDescriptor shard, List<T> parts, Function<T, Bytes> key) {
         for (T part : parts) {
-            Optional<Outcome> refused = refusal(shard, key.apply(part));
+            Optional<NodeOutcome> refused = refusal(shard, key.apply(part));
             if (refused.isPresent()) return refused;
         }
         return Optional.empty();
     }
 
-    private static Optional<Outcome> refusal(ShardDescriptor shard, Bytes key) {
+    private static Optional<NodeOutcome> refusal(ShardDescriptor shard, Bytes key) {
         if (key.isEmpty())
             return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.MALFORMED, "a key is empty; it needs at least one byte"));
+                    new Refusal(ErrorCode.MALFORMED, "a key is empty; it needs at least one byte"));
         return outside(shard, key);
     }
 
-    private static Optional<Outcome> firstOutside(ShardDescriptor shard, List<Bytes> keys) {
+    private static Optional<NodeOutcome> firstOutside(ShardDescriptor shard, List<Bytes> keys) {
         for (Bytes key : keys) {
-            Optional<Outcome> refused = outside(shard, key);
+            Optional<NodeOutcome> refused = outside(shard, key);
             if (refused.isPresent()) return refused;
         }
         return Optional.empty();
     }
 
-    static Optional<Outcome> outside(ShardDescriptor shard, Bytes key) {
+    static Optional<NodeOutcome> outside(ShardDescriptor shard, Bytes key) {
         boolean holdsAllKeys = shard.range().from().isEmpty() && shard.range().until().isEmpty();
         if (holdsAllKeys || shard.range().contains(shard.partitioning().routingKey(key)))
             return Optional.empty();
         return moved("key " + key, shard);
     }
 
-    private static Optional<Outcome> moved(String what, ShardDescriptor shard) {
+    private static Optional<NodeOutcome> moved(String what, ShardDescriptor shard) {
         return Optional.of(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.SHARD_MOVED,
                         what
                                 + " is not in "

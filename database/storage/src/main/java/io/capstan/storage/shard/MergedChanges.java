@@ -8,7 +8,8 @@ import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.FeedPage;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FeedSpan;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.Dot;
@@ -77,13 +78,13 @@ public final class MergedChanges {
     }
 
     /// The page, or why there is none. Throws [MalformedDataException] for an invalid position.
-    public Outcome read(Function<FeedPage, Outcome> done) {
+    public NodeOutcome read(Function<FeedPage, NodeOutcome> done) {
         rows.history().startCollecting();
         MergedPosition from =
                 span.position().isEmpty() ? start() : MergedPosition.decode(span.position());
         boolean isBehindReader = !from.isWithin(rows.held());
         if (replica.completeUntil.isEmpty() && (isBehindReader || span.position().isEmpty()))
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.LEVEL_UNPROVEN,
                     "a replica of " + shard.shard() + " has not applied its log yet; retry");
         if (isBehindReader)
@@ -160,15 +161,15 @@ public final class MergedChanges {
 
     /// A new or restarted replica does not know which deletions were removed. Another one can serve
     /// a reader that keeps up.
-    private Outcome tooFarBehind() {
+    private NodeOutcome tooFarBehind() {
         if (span.time().isAfter(replica.keptSince)
                 && span.time().plusMillis(MAX_SEARCH_MILLIS).isAfter(replica.now))
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.LEVEL_UNPROVEN,
                     "a replica of "
                             + shard.shard()
                             + " cannot tell whether it has all deletions that the feed lacks; retry");
-        return new Outcome.Refused(
+        return new Refusal(
                 ErrorCode.FEED_BEHIND,
                 "the feed is further behind than the table's version_age or has read while a replica was missing, and "
                         + shard.shard()

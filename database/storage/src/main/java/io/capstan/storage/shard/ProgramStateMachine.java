@@ -5,6 +5,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Refusal;
@@ -104,7 +105,7 @@ public final class ProgramStateMachine {
                 known.budgetOf(call, ProgramBudget.COMMAND));
     }
 
-    Outcome apply(
+    NodeOutcome apply(
             long index,
             HybridTime stamp,
             Command.Program command,
@@ -112,7 +113,7 @@ public final class ProgramStateMachine {
             RunningDigest history) {
         ProgramCall call = command.call();
         ShardProgram program = find(call, known);
-        Optional<Outcome.Refused> divided = dividedRefusal(call, program);
+        Optional<Refusal> divided = dividedRefusal(call, program);
         if (divided.isPresent()) return recorded(command, divided.get());
         try {
             ProgramRun run =
@@ -142,13 +143,14 @@ public final class ProgramStateMachine {
                         Invariant.violation("this node lacks the shard program %s", call.kind()));
     }
 
-    private Outcome recorded(Command.Program command, Outcome.Refused refusal) {
-        dedup.record(command.tag(), new Outcome.Refused(refusal.code(), RECORDED_FAILURE));
+    private NodeOutcome recorded(Command.Program command, Refusal refusal) {
+        dedup.record(command.tag(), new Refusal(refusal.code(), RECORDED_FAILURE));
         return refusal;
     }
 
-    private Outcome recorded(Command.Program command, Bytes output, long index, HybridTime stamp) {
-        Outcome outcome = shard.done(new Result.ProgramOutput(output), index, stamp);
+    private NodeOutcome recorded(
+            Command.Program command, Bytes output, long index, HybridTime stamp) {
+        NodeOutcome outcome = shard.done(new Result.ProgramOutput(output), index, stamp);
         boolean fits = output.length() <= MAX_RECORDED_OUTPUT_BYTES;
         if (!fits) recent.add(command.tag().id(), output, stamp);
         dedup.record(
@@ -157,7 +159,7 @@ public final class ProgramStateMachine {
     }
 
     /// The recorded answer to a retry, with its long output if this replica still has that.
-    Outcome withOutput(Command command, Outcome recorded) {
+    NodeOutcome withOutput(Command command, NodeOutcome recorded) {
         if (!(recorded instanceof Outcome.Done done)
                 || !(done.result() instanceof Result.OutputLost)) return recorded;
         return recent.find(command.tag().id(), done.stamp())
@@ -169,7 +171,7 @@ public final class ProgramStateMachine {
         return KeyRangeCheck.overlap(shard.descriptor().range(), call.keys()).orElseThrow();
     }
 
-    private Optional<Outcome.Refused> dividedRefusal(ProgramCall call, ShardProgram program) {
+    private Optional<Refusal> dividedRefusal(ProgramCall call, ShardProgram program) {
         if (program.runsOnFirstShard() || keysHere(call).equals(call.keys()))
             return Optional.empty();
         return Refusal.refused(
@@ -212,7 +214,7 @@ public final class ProgramStateMachine {
     // ---- queries ----------------------------------------------------------------------------
 
     /// Why the replica cannot run this query at present. Ask again after every wait.
-    public Optional<Outcome> refusal(ProgramCall call, ShardPrograms known) {
+    public Optional<NodeOutcome> refusal(ProgramCall call, ShardPrograms known) {
         return shard.refusalOfAll()
                 .or(() -> KeyRangeCheck.outside(shard.descriptor(), call.keys().from()))
                 .or(() -> dividedRefusal(call, find(call, known)));

@@ -9,8 +9,10 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionCommand;
@@ -222,18 +224,18 @@ public final class ShardStore {
 
     /// Applies a command, or determines why it must not be applied. The outcome answers the
     /// request.
-    public Outcome apply(long index, long term, HybridTime stamp, Command command) {
+    public NodeOutcome apply(long index, long term, HybridTime stamp, Command command) {
         return apply(index, term, stamp, command, ShardPrograms.BUILT_IN);
     }
 
     /// The same for a node that knows these programs.
-    public Outcome apply(
+    public NodeOutcome apply(
             long index, long term, HybridTime stamp, Command command, ShardPrograms known) {
         RunningDigest history = next(index);
         Invariant.check(!mustWriteBefore(command), "%s applies an entry beside staged rows", shard);
         if (command instanceof Command.Merge merge) return merge(index, term, stamp, merge);
         rows.advanceTo(stamp);
-        Outcome outcome =
+        NodeOutcome outcome =
                 answerWithoutApplying(index, stamp, command)
                         .or(this::refusalOfAll)
                         .or(() -> KeyRangeCheck.refusal(descriptor, command))
@@ -246,7 +248,8 @@ public final class ShardStore {
         return outcome;
     }
 
-    private Optional<Outcome> answerWithoutApplying(long index, HybridTime stamp, Command command) {
+    private Optional<NodeOutcome> answerWithoutApplying(
+            long index, HybridTime stamp, Command command) {
         if (command instanceof TransactionCommand step)
             return transactions
                     .refusal(step, stamp)
@@ -268,22 +271,22 @@ public final class ShardStore {
     }
 
     /// The answer to a retry whose condition had failed shows the row as it now stands.
-    private Outcome withPresentRow(Outcome known, long index, HybridTime stamp) {
+    private NodeOutcome withPresentRow(NodeOutcome known, long index, HybridTime stamp) {
         if (!(known instanceof Outcome.Done done)
                 || !(done.result() instanceof Result.ConditionFailed failed)) return known;
-        Optional<Outcome> moved = refusal(List.of(failed.key()));
+        Optional<NodeOutcome> moved = refusal(List.of(failed.key()));
         if (moved.isPresent()) return moved.get();
         List<Row> present = newest().get(failed.key()).stream().toList();
         return done(new Result.ConditionFailed(failed.key(), present), index, stamp);
     }
 
-    private Outcome merge(long index, long term, HybridTime stamp, Command.Merge merge) {
+    private NodeOutcome merge(long index, long term, HybridTime stamp, Command.Merge merge) {
         rows.merge(merge);
         advance(index, term, stamp, next(index));
         return done(Result.WRITTEN, index, stamp);
     }
 
-    Outcome done(Result result, long index, HybridTime stamp) {
+    NodeOutcome done(Result result, long index, HybridTime stamp) {
         return new Outcome.Done(result, shard, ReadPosition.atIndex(index, stamp), stamp);
     }
 
@@ -323,16 +326,17 @@ public final class ShardStore {
         rows.advanceTo(stamp);
     }
 
-    private static long digestOf(Outcome outcome) {
+    private static long digestOf(NodeOutcome outcome) {
         return switch (outcome) {
             case Outcome.Done done -> done.result() instanceof Result.Written ? 1 : 2;
-            case Outcome.Refused refused -> refused.code().number();
+            case Refusal refused -> refused.code().number();
             case Outcome.Redirected redirected -> redirected.epoch();
             case Outcome.Unknown unknown -> -1;
         };
     }
 
-    private Outcome execute(long index, HybridTime stamp, Command command, RunningDigest history) {
+    private NodeOutcome execute(
+            long index, HybridTime stamp, Command command, RunningDigest history) {
         if (command instanceof TransactionCommand step) {
             Result result = transactions.apply(step, stamp, history);
             step.batch().ifPresent(batch -> remember(batch, result, index, stamp));
@@ -342,7 +346,7 @@ public final class ShardStore {
         Optional<Attempt> blocker = transactions.blockerOf(command);
         if (blocker.isPresent())
             return done(new TransactionResult.Blocked(blocker.get()), index, stamp);
-        Outcome outcome =
+        NodeOutcome outcome =
                 done(
                         machine.apply(stamp, command, newest(), rows.writes(stamp, history)),
                         index,
@@ -421,20 +425,20 @@ public final class ShardStore {
     }
 
     /// Why the shard answers nothing at present; empty if it does answer.
-    public Optional<Outcome> refusalOfAll() {
+    public Optional<NodeOutcome> refusalOfAll() {
         if (splitsAndMerges.frozenEpoch() != 0) return KeyRangeCheck.frozen(descriptor);
         if (!splitsAndMerges.awaitsWrite()) return Optional.empty();
         return Optional.of(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.DISK_STALLED, "the store of " + shard + " is behind; try again"));
     }
 
     /// Why the shard cannot read these rows at present. Ask again after every wait.
-    public Optional<Outcome> refusal(RowsToRead target) {
+    public Optional<NodeOutcome> refusal(RowsToRead target) {
         return refusalOfAll().or(() -> KeyRangeCheck.refusal(descriptor, target));
     }
 
-    private Optional<Outcome> refusal(List<Bytes> keys) {
+    private Optional<NodeOutcome> refusal(List<Bytes> keys) {
         return refusalOfAll().or(() -> KeyRangeCheck.refusal(descriptor, keys));
     }
 
@@ -452,14 +456,14 @@ public final class ShardStore {
 
     /// Answers a query from the newest state, or a digest query as of its time (see [#readAt]).
     /// Scans and digests cover the present bounds, which the caller compares with those it expects.
-    public Outcome read(Query query) {
+    public NodeOutcome read(Query query) {
         if (query instanceof Query.Digest digest) return readAt(digest, digest.at());
         return answer(query, rows.newestForQuery(applied.stamp()));
     }
 
     /// Like [#read], with the same pages on all replicas at this index. They keep different deleted
     /// rows, so these do not count, however many the scan passes.
-    public Outcome readAlike(Query.Scan scan) {
+    public NodeOutcome readAlike(Query.Scan scan) {
         RowView all = newest();
         return answer(
                 scan,
@@ -480,12 +484,12 @@ public final class ShardStore {
     /// Answers a query as of a time, from the newest versions that are not later. The host makes
     /// sure that nothing at or before that time is still to be applied, and that the versions of
     /// that time still exist.
-    public Outcome readAt(Query query, HybridTime asOf) {
+    public NodeOutcome readAt(Query query, HybridTime asOf) {
         return answer(query, rows.at(asOf));
     }
 
-    private Outcome answer(Query query, RowView view) {
-        Optional<Outcome> refused =
+    private NodeOutcome answer(Query query, RowView view) {
+        Optional<NodeOutcome> refused =
                 query instanceof Query.Get get ? refusal(get.keys()) : refusalOfAll();
         if (refused.isPresent()) return refused.get();
         Result result = machine.read(query, view);

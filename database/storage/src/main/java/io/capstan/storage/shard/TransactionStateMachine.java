@@ -4,8 +4,9 @@ import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
@@ -95,7 +96,7 @@ public final class TransactionStateMachine {
     }
 
     /// Why the step is not applied; empty if it is. What is decided is always finished.
-    Optional<Outcome> refusal(TransactionCommand step, HybridTime stamp) {
+    Optional<NodeOutcome> refusal(TransactionCommand step, HybridTime stamp) {
         return switch (step) {
             case TransactionCommand.Prepare prepare ->
                     refusal(step.tag(), prepare.attempt(), stamp);
@@ -110,11 +111,12 @@ public final class TransactionStateMachine {
         };
     }
 
-    private static Optional<Outcome> refusal(RequestTag tag, Attempt attempt, HybridTime stamp) {
+    private static Optional<NodeOutcome> refusal(
+            RequestTag tag, Attempt attempt, HybridTime stamp) {
         if (stamp.isAfter(tag.expiry())) return Optional.of(DedupRecords.expired(tag, stamp));
         if (!startsInFuture(attempt, stamp)) return Optional.empty();
         return Optional.of(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.CLOCK_AHEAD,
                         "transaction "
                                 + attempt.transaction()

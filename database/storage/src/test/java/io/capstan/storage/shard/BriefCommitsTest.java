@@ -6,6 +6,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.RequestTag;
@@ -183,7 +184,7 @@ class BriefCommitsTest {
     }
 
     private Result apply(Command command) {
-        Outcome outcome =
+        NodeOutcome outcome =
                 shard.apply(shard.appliedIndex() + 1, 1, HybridTime.ofMillis(++millis), command);
         ShardFixtures.write(store, shard);
         return ((Outcome.Done) outcome).result();

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
@@ -42,7 +43,7 @@ final class RowDigestTest {
     }
 
     private static Result.RowsDigest digest(ShardStore shard, Bytes after, int limit) {
-        Outcome outcome = shard.read(new Query.Digest(REPLICA, AT, after, limit));
+        NodeOutcome outcome = shard.read(new Query.Digest(REPLICA, AT, after, limit));
         return (Result.RowsDigest) ((Outcome.Done) outcome).result();
     }
 

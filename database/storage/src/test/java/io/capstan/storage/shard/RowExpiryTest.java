@@ -8,6 +8,7 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -30,7 +31,7 @@ final class RowExpiryTest {
 
     private Result apply(long stamp, List<Condition> conditions, List<Mutation> writes) {
         long index = shard.appliedIndex() + 1;
-        Outcome outcome =
+        NodeOutcome outcome =
                 shard.apply(
                         index,
                         1,

@@ -11,6 +11,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
@@ -117,12 +118,12 @@ final class ShardFixtures {
     }
 
     static String value(ShardStore shard, String key) {
-        Outcome outcome = shard.read(new Query.Get(List.of(Bytes.utf8(key))));
+        NodeOutcome outcome = shard.read(new Query.Get(List.of(Bytes.utf8(key))));
         List<Row> rows = rows(outcome).rows();
         return rows.isEmpty() ? "-" : rows.getFirst().value().utf8();
     }
 
-    static Result.Rows rows(Outcome outcome) {
+    static Result.Rows rows(NodeOutcome outcome) {
         return (Result.Rows) ((Outcome.Done) outcome).result();
     }
 

@@ -9,6 +9,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.RequestTag;
@@ -93,7 +94,7 @@ final class ShardModelTest {
                 random.nextBoolean()
                         ? new Command.ConditionalWrite(tag, conditions, mutations)
                         : new Command.EvaluatedWrite(tag, mutations);
-        Outcome outcome = shard.apply(index, 1, stamp, command);
+        NodeOutcome outcome = shard.apply(index, 1, stamp, command);
         boolean holds =
                 command instanceof Command.EvaluatedWrite
                         || conditions.stream().allMatch(this::holds);
@@ -153,7 +154,7 @@ final class ShardModelTest {
         Bytes after = Bytes.EMPTY;
         int limit = 1 + random.below(5);
         do {
-            Outcome outcome = shard.read(new Query.Scan(from, end, limit, after));
+            NodeOutcome outcome = shard.read(new Query.Scan(from, end, limit, after));
             Result.Rows page = ShardFixtures.rows(outcome);
             assertThat(page.rows().size()).isLessThanOrEqualTo(limit);
             found.addAll(page.rows());
@@ -188,7 +189,7 @@ final class ShardModelTest {
                 .isEqualTo(expected(then, Bytes.EMPTY, Bytes.EMPTY, partitioning));
     }
 
-    private static List<Row> rows(Outcome outcome) {
+    private static List<Row> rows(NodeOutcome outcome) {
         return ShardFixtures.rows(outcome).rows();
     }
 

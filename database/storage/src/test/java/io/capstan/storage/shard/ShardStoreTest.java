@@ -17,8 +17,10 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
@@ -34,7 +36,7 @@ final class ShardStoreTest {
     private ShardStore shard = ShardFixtures.create(store, Partitioning.HASH);
     private long index;
 
-    private Outcome apply(Command command) {
+    private NodeOutcome apply(Command command) {
         index++;
         return shard.apply(index, 1, new HybridTime(index * 10), command);
     }
@@ -81,7 +83,7 @@ final class ShardStoreTest {
     @Test
     void aFailedConditionChangesNothingAndShowsTheRow() {
         apply(put(tag(1, 1, 1, 1000), "a", "1"));
-        Outcome outcome =
+        NodeOutcome outcome =
                 apply(
                         new Command.ConditionalWrite(
                                 tag(1, 2, 1, 1000),
@@ -134,7 +136,7 @@ final class ShardStoreTest {
 
     @Test
     void aRetryTakesEffectOnceAndAnswersTheSame() {
-        Outcome first = apply(put(tag(1, 1, 1, 1000), "a", "1"));
+        NodeOutcome first = apply(put(tag(1, 1, 1, 1000), "a", "1"));
         apply(put(tag(2, 1, 1, 1000), "a", "2"));
         restart();
         assertThat(apply(put(tag(1, 1, 1, 1000), "a", "1"))).isEqualTo(first);
@@ -143,8 +145,8 @@ final class ShardStoreTest {
 
     @Test
     void aCommandPastItsExpiryHasNoEffect() {
-        Outcome outcome = apply(put(tag(1, 1, 1, 9), "a", "1"));
-        assertThat(((Outcome.Refused) outcome).code()).isEqualTo(ErrorCode.EXPIRED);
+        NodeOutcome outcome = apply(put(tag(1, 1, 1, 9), "a", "1"));
+        assertThat(((Refusal) outcome).code()).isEqualTo(ErrorCode.EXPIRED);
         assertThat(value(shard, "a")).isEqualTo("-");
     }
 
@@ -152,8 +154,8 @@ final class ShardStoreTest {
     void aNumberTheClientNoLongerAwaitsIsRefused() {
         apply(put(tag(1, 1, 1, 1000), "a", "1"));
         apply(put(tag(1, 2, 2, 1000), "a", "2"));
-        Outcome outcome = apply(put(tag(1, 1, 1, 1000), "a", "1"));
-        assertThat(((Outcome.Refused) outcome).code()).isEqualTo(ErrorCode.FORGOTTEN);
+        NodeOutcome outcome = apply(put(tag(1, 1, 1, 1000), "a", "1"));
+        assertThat(((Refusal) outcome).code()).isEqualTo(ErrorCode.FORGOTTEN);
         assertThat(value(shard, "a")).isEqualTo("2");
     }
 
@@ -161,8 +163,8 @@ final class ShardStoreTest {
     void atMostTwoHundredFiftySixResultsAreKept() {
         for (int i = 1; i <= 300; i++) apply(put(tag(1, i, 1, 1_000_000), "a", "" + i));
         restart();
-        Outcome dropped = apply(put(tag(1, 44, 1, 1_000_000), "a", "again"));
-        assertThat(((Outcome.Refused) dropped).code()).isEqualTo(ErrorCode.FORGOTTEN);
+        NodeOutcome dropped = apply(put(tag(1, 44, 1, 1_000_000), "a", "again"));
+        assertThat(((Refusal) dropped).code()).isEqualTo(ErrorCode.FORGOTTEN);
         assertThat(apply(put(tag(1, 45, 1, 1_000_000), "a", "again")))
                 .isInstanceOf(Outcome.Done.class);
         assertThat(value(shard, "a")).isEqualTo("300");
@@ -173,8 +175,8 @@ final class ShardStoreTest {
         apply(put(tag(1, 1, 1, 500), "a", "1"));
         apply(put(tag(1, 2, 2, 25), "a", "2"));
         for (int i = 0; i < 10; i++) apply(put(tag(9, i + 1, 1, 1000), "x", "y"));
-        Outcome late = apply(put(tag(1, 1, 1, 500), "a", "1"));
-        assertThat(((Outcome.Refused) late).code()).isEqualTo(ErrorCode.FORGOTTEN);
+        NodeOutcome late = apply(put(tag(1, 1, 1, 500), "a", "1"));
+        assertThat(((Refusal) late).code()).isEqualTo(ErrorCode.FORGOTTEN);
         assertThat(value(shard, "a")).isEqualTo("2");
     }
 
@@ -188,8 +190,8 @@ final class ShardStoreTest {
                         ShardFixtures.descriptor(Partitioning.RANGE, range),
                         1,
                         ShardFixtures.rows());
-        Outcome outcome = apply(put(tag(1, 1, 1, 1000), "e", "1"));
-        assertThat(((Outcome.Refused) outcome).code()).isEqualTo(ErrorCode.SHARD_MOVED);
+        NodeOutcome outcome = apply(put(tag(1, 1, 1, 1000), "e", "1"));
+        assertThat(((Refusal) outcome).code()).isEqualTo(ErrorCode.SHARD_MOVED);
         assertThat(apply(put(tag(1, 2, 1, 1000), "b", "1"))).isInstanceOf(Outcome.Done.class);
     }
 

@@ -9,7 +9,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.RequestTag;
@@ -231,7 +231,7 @@ class SplitAndMergeModelTest {
             return keys;
         }
 
-        private static List<Row> rows(Outcome outcome) {
+        private static List<Row> rows(NodeOutcome outcome) {
             return ShardFixtures.rows(outcome).rows();
         }
 

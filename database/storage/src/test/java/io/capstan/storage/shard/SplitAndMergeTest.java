@@ -13,9 +13,10 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
@@ -174,7 +175,7 @@ class SplitAndMergeTest {
 
     @Test
     void aFrozenShardAnswersOnlyKnownRetriesUntilItThaws() {
-        Outcome first = cluster.apply(shard("a"), put(tag(1), "a", "before"));
+        NodeOutcome first = cluster.apply(shard("a"), put(tag(1), "a", "before"));
         cluster.freeze(shard("a"));
         cluster.restart();
         ShardStore frozen = shard("a");
@@ -260,7 +261,7 @@ class SplitAndMergeTest {
     }
 
     private static List<String> scanFrom(ShardStore shard, String key) {
-        Outcome page = shard.read(new Query.Scan(utf8(key), Bytes.EMPTY, 10, Bytes.EMPTY));
+        NodeOutcome page = shard.read(new Query.Scan(utf8(key), Bytes.EMPTY, 10, Bytes.EMPTY));
         return ShardFixtures.rows(page).rows().stream().map(row -> row.value().utf8()).toList();
     }
 
@@ -275,10 +276,10 @@ class SplitAndMergeTest {
         return stored(section).getFirst();
     }
 
-    private static void assertMoved(Outcome outcome) {
+    private static void assertMoved(NodeOutcome outcome) {
         assertThat(outcome)
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.SHARD_MOVED));
     }
 

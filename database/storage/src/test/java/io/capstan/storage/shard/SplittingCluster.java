@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
@@ -52,14 +53,14 @@ final class SplittingCluster {
         return HybridTime.ofMillis(millis);
     }
 
-    Outcome apply(ShardStore leader, Command command) {
+    NodeOutcome apply(ShardStore leader, Command command) {
         long index = leader.appliedIndex() + 1;
         HybridTime stamp = HybridTime.ofMillis(++millis);
         boolean clears =
                 command instanceof TransactionCommand.Commit commit
                         && commit.clearsUntil().isPresent();
         if (clears) write();
-        Outcome outcome = leader.apply(index, 1, stamp, command);
+        NodeOutcome outcome = leader.apply(index, 1, stamp, command);
         log(leader)
                 .put(
                         index,

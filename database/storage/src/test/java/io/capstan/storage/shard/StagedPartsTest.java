@@ -10,6 +10,7 @@ import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
@@ -229,7 +230,7 @@ class StagedPartsTest {
     }
 
     private Result apply(Command command) {
-        Outcome outcome =
+        NodeOutcome outcome =
                 shard.apply(shard.appliedIndex() + 1, 1, HybridTime.ofMillis(++millis), command);
         ShardFixtures.write(store, shard);
         return ((Outcome.Done) outcome).result();

@@ -12,6 +12,7 @@ import static io.capstan.transaction.coordinator.ThreePhaseMark.TERMINATION_LACK
 
 import io.capstan.core.id.ShardId;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionResult;
@@ -180,7 +181,7 @@ final class Ballots {
                         });
         }
 
-        private boolean ends(ShardId shard, Outcome outcome) {
+        private boolean ends(ShardId shard, NodeOutcome outcome) {
             answers++;
             if (ShardCalls.resultOf(outcome) instanceof TransactionResult.Committed committed)
                 return end(TERMINATION_FOUND_COMMIT, new End.Committed(committed.time(), hasVote));

@@ -8,8 +8,10 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -38,7 +40,7 @@ import java.util.stream.Stream;
 final class DividedBatch {
     /// Commits rows of the request's table for the batch.
     interface Committer {
-        void commit(ReadWriteSet rows, TransactionCommand.Batch batch, Consumer<Outcome> then);
+        void commit(ReadWriteSet rows, TransactionCommand.Batch batch, Consumer<NodeOutcome> then);
     }
 
     private final ShardCalls calls;
@@ -81,7 +83,7 @@ final class DividedBatch {
         if (!directory.hasAllShards(request.table()))
             calls.reply(
                     request,
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.SHARD_MOVED, "the shards of the table have changed; retry"));
         else if (first == keysToRead.size()) commit();
         else
@@ -94,7 +96,7 @@ final class DividedBatch {
                     .start();
     }
 
-    private void read(Outcome outcome) {
+    private void read(NodeOutcome outcome) {
         if (!(ShardCalls.resultOf(outcome) instanceof Result.Rows found)) {
             calls.reply(request, plainFailure(outcome));
             return;
@@ -130,7 +132,7 @@ final class DividedBatch {
         return Optional.ofNullable(rows.get(key));
     }
 
-    private void ended(Outcome outcome, TransactionCommand.Batch batch) {
+    private void ended(NodeOutcome outcome, TransactionCommand.Batch batch) {
         if (!(outcome instanceof Outcome.Done done)) calls.reply(request, plainFailure(outcome));
         else if (done.result() instanceof TransactionResult.Aborted aborted)
             calls.reply(request, plainFailure(aborted.asRefusal()));
@@ -148,7 +150,7 @@ final class DividedBatch {
                         : result;
         ReadPosition position =
                 BoundsVersion.mark(ReadPosition.atIndex(0, done.position().time()), 1);
-        Outcome answer =
+        NodeOutcome answer =
                 new Outcome.Done(shown, ShardId.NONE, position, done.stamp(), done.evidence());
         if (directory.hasCommitWait(request.table()))
             calls.replyWhenPast(request, done.stamp(), answer);
@@ -156,15 +158,15 @@ final class DividedBatch {
     }
 
     /// `CAP-1103` is what a plain write gets that meets a lock; all clients retry it.
-    private static Outcome plainFailure(Outcome failure) {
-        if (!(failure instanceof Outcome.Refused refused)) return failure;
+    private static NodeOutcome plainFailure(NodeOutcome failure) {
+        if (!(failure instanceof Refusal refused)) return failure;
         boolean isOfTransactions =
                 refused.code() == ErrorCode.TRANSACTION_CONFLICT
                         || refused.code() == ErrorCode.ROW_LOCKED
                         || refused.code() == ErrorCode.TRANSACTION_ENDED
                         || refused.code() == ErrorCode.COMMIT_INTERRUPTED;
         return isOfTransactions
-                ? new Outcome.Refused(
+                ? new Refusal(
                         ErrorCode.OVERLOADED,
                         "the write uses several shards, and could not reserve its rows: "
                                 + refused.message())

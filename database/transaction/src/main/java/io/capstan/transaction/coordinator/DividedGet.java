@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -32,7 +33,7 @@ final class DividedGet {
     private final Request request;
     private final List<Bytes> keys;
     private final NavigableMap<ShardId, RowsToRead> byShard;
-    private final Consumer<Outcome> then;
+    private final Consumer<NodeOutcome> then;
 
     /// `then` gets what one shard would answer, or a refusal.
     DividedGet(
@@ -40,7 +41,7 @@ final class DividedGet {
             TableShards shards,
             Request request,
             List<Bytes> keys,
-            Consumer<Outcome> then) {
+            Consumer<NodeOutcome> then) {
         this.calls = calls;
         this.request = request;
         this.keys = keys;
@@ -62,8 +63,8 @@ final class DividedGet {
     }
 
     private void readAll(ReadTime time, Consumer<List<Outcome.Done>> whenAll) {
-        List<Outcome> outcomes = new ArrayList<>();
-        Consumer<Outcome> collect =
+        List<NodeOutcome> outcomes = new ArrayList<>();
+        Consumer<NodeOutcome> collect =
                 outcome -> {
                     outcomes.add(outcome);
                     if (outcomes.size() < byShard.size()) return;

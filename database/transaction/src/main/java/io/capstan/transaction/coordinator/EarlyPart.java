@@ -2,6 +2,7 @@ package io.capstan.transaction.coordinator;
 
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
@@ -55,7 +56,7 @@ final class EarlyPart {
                         this::prepared));
     }
 
-    private void prepared(Outcome outcome) {
+    private void prepared(NodeOutcome outcome) {
         if (!(outcome instanceof Outcome.Done done)
                 || done.result() instanceof TransactionResult.Aborted) {
             if (!hasFailed) fail(outcome);
@@ -74,7 +75,7 @@ final class EarlyPart {
                             after));
     }
 
-    private void fail(Outcome failure) {
+    private void fail(NodeOutcome failure) {
         hasFailed = true;
         calls.mark(ThreePhaseMark.EARLY_PART_FAILED);
         commit.preparedShards().forEach(shard -> twoPhase.abandon(shard, commit.attempt()));

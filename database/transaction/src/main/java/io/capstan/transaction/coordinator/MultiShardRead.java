@@ -4,8 +4,10 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -90,9 +92,7 @@ final class MultiShardRead {
 
     void start() {
         if (unasked.isEmpty())
-            reply(
-                    new Outcome.Refused(
-                            ErrorCode.MALFORMED, "the read has no key; name at least one"));
+            reply(new Refusal(ErrorCode.MALFORMED, "the read has no key; name at least one"));
         else if (read.lock().isPresent()) askNext();
         else while (!unasked.isEmpty()) askNext();
     }
@@ -111,7 +111,7 @@ final class MultiShardRead {
                 this::answered);
     }
 
-    private void answered(Outcome outcome) {
+    private void answered(NodeOutcome outcome) {
         if (replied) return;
         if (!(outcome instanceof Outcome.Done done)) reply(outcome);
         else if (done.result() instanceof TransactionResult.RowsRead part) add(done, part);
@@ -161,7 +161,7 @@ final class MultiShardRead {
         reply(new Outcome.Done(result, last.shard(), last.position(), newest));
     }
 
-    private void reply(Outcome outcome) {
+    private void reply(NodeOutcome outcome) {
         Invariant.check(!replied, "read %s is answered twice", request.id());
         replied = true;
         calls.reply(request, outcome);

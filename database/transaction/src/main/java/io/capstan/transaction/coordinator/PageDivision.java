@@ -3,7 +3,7 @@ package io.capstan.transaction.coordinator;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.CommitRequest;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
@@ -147,7 +147,7 @@ final class PageDivision {
         return new PageRead(page.keys(), range, isSame ? hash : ~hash, page.examinedRows());
     }
 
-    private Operation replaceIn(Operation operation, List<PageRead> shares) {
+    private NodeOperation replaceIn(NodeOperation operation, List<PageRead> shares) {
         if (operation instanceof TransactionQuery.Read read
                 && read.target() instanceof RowsToRead.Recheck recheck)
             return new TransactionQuery.Read(

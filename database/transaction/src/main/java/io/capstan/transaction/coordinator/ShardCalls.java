@@ -11,9 +11,11 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
@@ -48,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: no two open requests have the same number, so each answer continues its own work.
 final class ShardCalls {
     static final Timer TIMER = new Timer("transactions");
-    static final Outcome TOO_LATE =
-            new Outcome.Refused(
+    static final NodeOutcome TOO_LATE =
+            new Refusal(
                     ErrorCode.FORGOTTEN,
                     "the commit took so long that its outcome may no longer be kept; read the data to find out");
 
@@ -60,7 +62,7 @@ final class ShardCalls {
 
     private final NodeId self;
     private final ClientId client;
-    private final Map<Long, Consumer<Outcome>> open = new LinkedHashMap<>();
+    private final Map<Long, Consumer<NodeOutcome>> open = new LinkedHashMap<>();
     private final TreeMap<Long, List<Runnable>> delayed = new TreeMap<>();
     private long lastNumber;
     private @Nullable CurrentTime now;
@@ -121,30 +123,34 @@ final class ShardCalls {
         return new RequestTag(new RequestId(client, ++lastNumber), 0, expiry);
     }
 
-    void command(ShardId shard, TransactionCommand command, Consumer<Outcome> then) {
+    void command(ShardId shard, TransactionCommand command, Consumer<NodeOutcome> then) {
         command(TraceContext.NONE, shard, command, then);
     }
 
     void command(
-            TraceContext trace, ShardId shard, TransactionCommand command, Consumer<Outcome> then) {
+            TraceContext trace,
+            ShardId shard,
+            TransactionCommand command,
+            Consumer<NodeOutcome> then) {
         call(command.tag(), shard, Consistency.LINEARIZABLE, trace, command, then);
     }
 
     /// Sends a step that a client's commit waits for, as a part of its trace.
-    void step(Request whole, ShardId shard, TransactionCommand command, Consumer<Outcome> then) {
+    void step(
+            Request whole, ShardId shard, TransactionCommand command, Consumer<NodeOutcome> then) {
         command(whole.trace(), shard, command, then);
     }
 
-    void query(ShardId shard, Query query, Consumer<Outcome> then) {
+    void query(ShardId shard, Query query, Consumer<NodeOutcome> then) {
         query(tag(), shard, query, then);
     }
 
-    void query(RequestTag tag, ShardId shard, Query query, Consumer<Outcome> then) {
+    void query(RequestTag tag, ShardId shard, Query query, Consumer<NodeOutcome> then) {
         call(tag, shard, Consistency.LINEARIZABLE, TraceContext.NONE, query, then);
     }
 
     /// Sends a part of a client's read, with its level, expiry and trace.
-    void read(Request whole, ShardId shard, TransactionQuery query, Consumer<Outcome> then) {
+    void read(Request whole, ShardId shard, TransactionQuery query, Consumer<NodeOutcome> then) {
         call(tagUntil(whole.tag().expiry()), shard, whole.level(), whole.trace(), query, then);
     }
 
@@ -154,7 +160,7 @@ final class ShardCalls {
             ShardId shard,
             RowsToRead target,
             ReadTime time,
-            Consumer<Outcome> then) {
+            Consumer<NodeOutcome> then) {
         var read = new TransactionQuery.Read(target, time, Optional.empty());
         call(tag(whole.tag().expiry()), shard, Consistency.LINEARIZABLE, whole.trace(), read, then);
     }
@@ -164,8 +170,8 @@ final class ShardCalls {
             ShardId shard,
             Consistency level,
             TraceContext trace,
-            Operation operation,
-            Consumer<Outcome> then) {
+            NodeOperation operation,
+            Consumer<NodeOutcome> then) {
         long number = tag.id().number();
         Invariant.check(open.put(number, then) == null, "request %d is already open", number);
         out().call(
@@ -181,12 +187,12 @@ final class ShardCalls {
                                 operation));
     }
 
-    void answered(RequestId id, Outcome outcome) {
-        Consumer<Outcome> then = open.remove(id.number());
+    void answered(RequestId id, NodeOutcome outcome) {
+        Consumer<NodeOutcome> then = open.remove(id.number());
         if (then != null) then.accept(outcome);
     }
 
-    void reply(Request request, Outcome outcome) {
+    void reply(Request request, NodeOutcome outcome) {
         boolean mayBeWrong =
                 resultOf(outcome) instanceof TransactionResult.Aborted
                         && mayBeForgottenAt(request, now().hybrid());
@@ -216,7 +222,8 @@ final class ShardCalls {
     }
 
     /// Commit wait: passes the answer on once `time` has passed on every correct clock.
-    void whenPast(Request request, HybridTime time, Outcome answer, Consumer<Outcome> then) {
+    void whenPast(
+            Request request, HybridTime time, NodeOutcome answer, Consumer<NodeOutcome> then) {
         long millis = now().wall().commitWaitMillis(time.millis());
         if (millis <= 0) then.accept(answer);
         else if (!time.isAfter(request.tag().expiry()))
@@ -224,7 +231,7 @@ final class ShardCalls {
         else then.accept(new Outcome.Unknown("commit wait would end after the deadline"));
     }
 
-    void replyWhenPast(Request request, HybridTime time, Outcome answer) {
+    void replyWhenPast(Request request, HybridTime time, NodeOutcome answer) {
         whenPast(request, time, answer, outcome -> reply(request, outcome));
     }
 
@@ -243,23 +250,23 @@ final class ShardCalls {
     }
 
     /// An answer that comes from no shard, and so adds no position to the client's session.
-    static Outcome withoutPosition(Result result, HybridTime time) {
+    static NodeOutcome withoutPosition(Result result, HybridTime time) {
         return new Outcome.Done(
                 result, ShardId.SYSTEM, ReadPosition.atIndex(0, HybridTime.ZERO), time);
     }
 
     /// Why an attempt is aborted after a step has failed in this way.
-    static TransactionResult.Aborted reasonOf(Outcome failure) {
+    static TransactionResult.Aborted reasonOf(NodeOutcome failure) {
         if (resultOf(failure) instanceof TransactionResult.Aborted aborted) return aborted;
-        if (failure instanceof Outcome.Refused refused && refused.code() != ErrorCode.EXPIRED)
-            return new TransactionResult.Aborted(refused.code(), refused.message());
+        if (failure instanceof Refusal refused && refused.code() != ErrorCode.EXPIRED)
+            return new TransactionResult.Aborted(refused);
         return new TransactionResult.Aborted(
                 ErrorCode.COMMIT_INTERRUPTED,
                 "a shard of the transaction did not answer in time; run it again, or check `capstan status`");
     }
 
     /// The result of a request that was carried out; null for any other outcome.
-    static @Nullable Result resultOf(Outcome outcome) {
+    static @Nullable Result resultOf(NodeOutcome outcome) {
         return outcome instanceof Outcome.Done done ? done.result() : null;
     }
 }

@@ -4,8 +4,10 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionResult;
@@ -70,7 +72,7 @@ final class StagingStep {
         return new Staging.Add(numbers);
     }
 
-    private void answered(Outcome outcome, ShardId decider) {
+    private void answered(NodeOutcome outcome, ShardId decider) {
         if (hasFailed) return;
         if (!(outcome instanceof Outcome.Done done)
                 || !(done.result() instanceof TransactionResult.Prepared)) {
@@ -93,8 +95,8 @@ final class StagingStep {
 
     /// The client's session sends a request again if its outcome is unknown, or its refusal says
     /// so.
-    private static Outcome failure(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Refused refused)) return outcome;
+    private static NodeOutcome failure(NodeOutcome outcome) {
+        if (!(outcome instanceof Refusal refused)) return outcome;
         if (refused.code() == ErrorCode.EXPIRED) return new Outcome.Unknown(refused.message());
         return refused.code().retry() == ErrorCode.Retry.SAFE
                 ? refused

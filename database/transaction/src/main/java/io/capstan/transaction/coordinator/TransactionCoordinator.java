@@ -10,10 +10,13 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.ServiceCall;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
@@ -96,7 +99,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
         calls.startStep(now, out);
         if (input instanceof ActorInput.RequestReceived<M>(Request request))
             start(request, CATALOG_WAITS);
-        else if (input instanceof ActorInput.CallAnswered<M>(RequestId id, Outcome outcome))
+        else if (input instanceof ActorInput.CallAnswered<M>(RequestId id, NodeOutcome outcome))
             calls.answered(id, outcome);
         else {
             recoveries.forEach(Runnable::run);
@@ -147,7 +150,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
                                     request,
                                     write)
                             .start();
-            case Query _, AdminOperation _ ->
+            case Query _, AdminOperation _, ServiceCall _ ->
                     throw Invariant.violation("%s needs no coordinator", request.id());
         }
     }
@@ -156,7 +159,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
         return new TableShards(directory, request.table());
     }
 
-    private void reply(Request get, Outcome outcome) {
+    private void reply(Request get, NodeOutcome outcome) {
         if (outcome instanceof Outcome.Done done && directory.hasCommitWait(get.table()))
             calls.replyWhenPast(get, done.stamp(), outcome);
         else calls.reply(get, outcome);
@@ -192,7 +195,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
         else if (!directory.shardsOf(table).isEmpty())
             calls.reply(
                     request,
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.SHARD_MOVED,
                             "this node does not know all shards of table "
                                     + table
@@ -200,7 +203,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
         else
             calls.reply(
                     request,
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.UNKNOWN_TABLE,
                             "there is no table " + table + "; it may have been dropped"));
     }
@@ -220,7 +223,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
         else if ((rows.isEmpty() && !mayLackRows(commit)) || rows.size() != parts)
             calls.reply(
                     request,
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.MALFORMED,
                             "a commit needs at least one key, and must name each table once"));
         else if (commit.staging().isPresent())
@@ -237,7 +240,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
                 && commit.staging().map(Staging.Seal.class::isInstance).orElse(commit.isLastPart());
     }
 
-    private static Outcome readOnlyCommit(HybridTime time) {
+    private static NodeOutcome readOnlyCommit(HybridTime time) {
         return ShardCalls.withoutPosition(new TransactionResult.Committed(time, List.of()), time);
     }
 

@@ -4,8 +4,10 @@ import io.capstan.core.Invariant;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RefusalCertainty;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// 4. The client is answered once.
 final class TwoPhaseCommit {
     /// The session needs its position in every shard. The client sends the request again.
-    static final Outcome LACKS_POSITION =
+    static final NodeOutcome LACKS_POSITION =
             new Outcome.Unknown(
                     "the transaction has committed, but one of its shards does not answer");
 
@@ -61,10 +63,10 @@ final class TwoPhaseCommit {
     private final List<ShardId> participants;
     private final List<TransactionResult.ShardPosition> positions = new ArrayList<>(0);
     private Optional<TransactionCommand.Batch> batch = Optional.empty();
-    private Consumer<Outcome> receiver;
+    private Consumer<NodeOutcome> receiver;
 
     /// What a shard's dedup record says about the batch.
-    private @Nullable Outcome earlierAnswer;
+    private @Nullable NodeOutcome earlierAnswer;
 
     private HybridTime after;
     private boolean aborting;
@@ -105,7 +107,7 @@ final class TwoPhaseCommit {
 
     /// Commits a plain write. `then` gets the outcome of the attempt, or the answer that the write
     /// has had before.
-    void start(TransactionCommand.Batch write, Consumer<Outcome> then) {
+    void start(TransactionCommand.Batch write, Consumer<NodeOutcome> then) {
         batch = Optional.of(write);
         receiver = then;
         start();
@@ -126,7 +128,7 @@ final class TwoPhaseCommit {
         return calls.tag(request.tag().expiry());
     }
 
-    private void prepared(Outcome outcome) {
+    private void prepared(NodeOutcome outcome) {
         if (aborting) return;
         if (!(outcome instanceof Outcome.Done done)
                 || done.result() instanceof TransactionResult.Aborted
@@ -170,7 +172,7 @@ final class TwoPhaseCommit {
                         commit.clearsUntil(),
                         commit.shortcuts().briefOutcome()),
                 outcome -> {
-                    mayHaveCommitted = !(outcome instanceof Outcome.Refused);
+                    mayHaveCommitted = !(outcome instanceof Refusal);
                     if (outcome instanceof Outcome.Done done && !isEarlierAnswer(done))
                         decided(done);
                     else abort(outcome);
@@ -181,7 +183,7 @@ final class TwoPhaseCommit {
         return !(done.result() instanceof TransactionResult);
     }
 
-    private void abort(Outcome failure) {
+    private void abort(NodeOutcome failure) {
         Invariant.check(!aborting, "%s is aborted twice", commit.attempt());
         aborting = true;
         if (failure instanceof Outcome.Done done && isEarlierAnswer(done)) earlierAnswer = done;
@@ -235,7 +237,7 @@ final class TwoPhaseCommit {
             reply(LACKS_POSITION);
             return;
         }
-        Outcome answer =
+        NodeOutcome answer =
                 new Outcome.Done(
                         new TransactionResult.Committed(committed.time(), positions),
                         decision.shard(),
@@ -255,7 +257,7 @@ final class TwoPhaseCommit {
             finisher.finishUnlessMoved(decider, unfinished);
     }
 
-    private void reply(Outcome outcome) {
+    private void reply(NodeOutcome outcome) {
         Invariant.check(!replied, "the commit of %s is answered twice", commit.attempt());
         replied = true;
         receiver.accept(earlierAnswer == null ? outcome : earlierAnswer);

@@ -1,6 +1,7 @@
 package io.capstan.transaction.coordinator;
 
 import io.capstan.core.id.ShardId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionResult;
@@ -53,7 +54,7 @@ final class VoteInquiry {
                     this::answered);
     }
 
-    private void answered(Outcome outcome) {
+    private void answered(NodeOutcome outcome) {
         if (isOver) return;
         unanswered--;
         if (outcome instanceof Outcome.Done done) count(done);

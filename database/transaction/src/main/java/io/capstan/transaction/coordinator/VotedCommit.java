@@ -5,8 +5,10 @@ import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionResult;
@@ -99,9 +101,8 @@ final class VotedCommit implements Ballots.Listener {
         return commit.shortcuts().byVotes();
     }
 
-    private void voted(Outcome outcome) {
-        if (outcome instanceof Outcome.Refused refused && refused.code() != ErrorCode.EXPIRED)
-            refusals++;
+    private void voted(NodeOutcome outcome) {
+        if (outcome instanceof Refusal refused && refused.code() != ErrorCode.EXPIRED) refusals++;
         if (!(outcome instanceof Outcome.Done done)
                 || done.result() instanceof TransactionResult.Aborted) {
             if (collectsVotes) failed(outcome);
@@ -126,7 +127,7 @@ final class VotedCommit implements Ballots.Listener {
     }
 
     /// A vote of no is final. After any other failure, another coordinator may still get a yes.
-    private void failed(Outcome failure) {
+    private void failed(NodeOutcome failure) {
         collectsVotes = false;
         reason = ShardCalls.reasonOf(failure);
         if (reason.code() == ErrorCode.FORGOTTEN) reply(reason.asRefusal());
@@ -175,7 +176,7 @@ final class VotedCommit implements Ballots.Listener {
     }
 
     /// A refusal speaks only for this coordinator, and never starts a new attempt.
-    private Outcome inDoubt() {
+    private NodeOutcome inDoubt() {
         // One vote of this request may complete those of another, which was refused elsewhere.
         if (isByVotes() && refusals < rows.size())
             return new Outcome.Unknown(
@@ -202,7 +203,7 @@ final class VotedCommit implements Ballots.Listener {
                         .map(each ->
                                 new TransactionResult.ShardPosition(each.shard(), each.position()))
                         .toList();
-        Outcome answer =
+        NodeOutcome answer =
                 new Outcome.Done(
                         new TransactionResult.Committed(time, others),
                         first.shard(),
@@ -213,7 +214,7 @@ final class VotedCommit implements Ballots.Listener {
         else reply(answer);
     }
 
-    private void reply(Outcome outcome) {
+    private void reply(NodeOutcome outcome) {
         Invariant.check(!replied, "the commit of %s is answered twice", commit.attempt());
         replied = true;
         calls.reply(request, outcome);

@@ -3,8 +3,10 @@ package io.capstan.transaction.coordinator;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
@@ -58,8 +60,8 @@ final class VotingProtocol implements AtomicCommit {
         else new VotedCommit(calls, directory, finisher, request, commit, all).start();
     }
 
-    private static Outcome tooMany(int shards) {
-        return new Outcome.Refused(
+    private static NodeOutcome tooMany(int shards) {
+        return new Refusal(
                 ErrorCode.TRANSACTION_TOO_LARGE,
                 "the transaction uses "
                         + shards

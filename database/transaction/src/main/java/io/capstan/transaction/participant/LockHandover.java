@@ -1,7 +1,7 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
@@ -76,7 +76,7 @@ final class LockHandover {
         return true;
     }
 
-    private static boolean dependsOnLocks(Operation operation) {
+    private static boolean dependsOnLocks(NodeOperation operation) {
         if (operation instanceof TransactionQuery.Read read) return read.lock().isPresent();
         if (operation instanceof TransactionQuery)
             return !(operation instanceof TransactionQuery.HandOverLocks);

@@ -5,7 +5,8 @@ import io.capstan.core.Invariant;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
@@ -142,11 +143,11 @@ final class LockRequests {
 
     /// A commit does not wait for locks, since it may be prepared elsewhere. Its client takes the
     /// locks and tries again.
-    Optional<Outcome> commitRefusal(TransactionId id, TransactionCommand command) {
+    Optional<NodeOutcome> commitRefusal(TransactionId id, TransactionCommand command) {
         for (KeyRead read : command.rows().keyReads())
             if (read.needsLock() && !table.holds(id, read.key(), Access.READ))
                 return Optional.of(
-                        new Outcome.Refused(
+                        new Refusal(
                                 ErrorCode.TRANSACTION_CONFLICT,
                                 "the lock on the absent key "
                                         + read.key()
@@ -326,7 +327,7 @@ final class LockRequests {
         if (isFull()) {
             context.answer(
                     request.request(),
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.OVERLOADED,
                             owners.size()
                                     + " transactions hold "
@@ -419,14 +420,14 @@ final class LockRequests {
         return blockers.stream().limit(TransactionLimits.MAX_BLOCKERS).toList();
     }
 
-    private Outcome locked(ErrorCode code, TransactionId id, Bytes key) {
+    private NodeOutcome locked(ErrorCode code, TransactionId id, Bytes key) {
         String what = key.isEmpty() ? "shard " + context.store().shard() : "key " + key;
         String holder =
                 table.otherHolders(id, key).stream()
                         .findFirst()
                         .map(first -> " by transaction " + first)
                         .orElse("");
-        return new Outcome.Refused(
+        return new Refusal(
                 code, what + " is locked" + holder + "; retry later, or see `capstan txn list`");
     }
 

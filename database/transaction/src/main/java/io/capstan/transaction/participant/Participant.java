@@ -3,9 +3,11 @@ package io.capstan.transaction.participant;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Operation;
+import io.capstan.core.request.NodeOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -105,7 +107,7 @@ public final class Participant {
     /// A new request has arrived.
     public void requested(Request request) {
         if (holdsBack(request)) return;
-        Operation operation = request.operation();
+        NodeOperation operation = request.operation();
         if (!isLeader) context.submit(request);
         else if (operation instanceof TransactionQuery query) transactionQuery(request, query);
         else if (operation instanceof TransactionCommand.Finish finish) finish(request, finish);
@@ -123,7 +125,7 @@ public final class Participant {
     private void transactionQuery(Request request, TransactionQuery query) {
         switch (query) {
             case TransactionQuery.Read read -> {
-                Optional<Outcome> refusal =
+                Optional<NodeOutcome> refusal =
                         futureRefusal(read.time().time()).or(() -> lockRefusal(read));
                 if (refusal.isPresent()) context.answer(request, refusal.get());
                 else if (read.lock().isEmpty()) context.submit(request);
@@ -144,7 +146,7 @@ public final class Participant {
     }
 
     /// A lock on a row of another shard would protect nothing.
-    private Optional<Outcome> lockRefusal(TransactionQuery.Read read) {
+    private Optional<NodeOutcome> lockRefusal(TransactionQuery.Read read) {
         return read.lock().flatMap(_ -> context.store().refusal(read.target()));
     }
 
@@ -156,7 +158,7 @@ public final class Participant {
 
     /// Only steps before the decision can be refused.
     private void commitStep(Request request, TransactionCommand step) {
-        Optional<Outcome> refusal =
+        Optional<NodeOutcome> refusal =
                 attemptOf(step)
                         .flatMap(attempt ->
                                 futureRefusal(step.after())
@@ -186,12 +188,12 @@ public final class Participant {
     }
 
     /// Refuses a time that no correct clock can have given yet.
-    public Optional<Outcome> futureRefusal(HybridTime time) {
+    public Optional<NodeOutcome> futureRefusal(HybridTime time) {
         TimeInterval wall = context.now().wall();
         if (time.millis() <= latestStampMillis(wall)
                 || !time.isAfter(context.store().appliedStamp())) return Optional.empty();
         return Optional.of(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.CLOCK_AHEAD,
                         "the transaction's time is "
                                 + (time.millis() - wall.millis())
@@ -201,7 +203,7 @@ public final class Participant {
     }
 
     /// The attempt on whose behalf an operation can wait.
-    static Optional<Attempt> attemptOf(Operation operation) {
+    static Optional<Attempt> attemptOf(NodeOperation operation) {
         if (operation instanceof TransactionCommand.Prepare prepare)
             return Optional.of(prepare.attempt());
         if (operation instanceof TransactionCommand.Stage stage)
@@ -314,7 +316,7 @@ public final class Participant {
 
     /// The outcome as it leaves the replica. After a split or merge it names the present position
     /// with the version of its bounds, also if it repeats what an earlier shard has answered.
-    public Outcome withBoundsVersion(Outcome outcome) {
+    public NodeOutcome withBoundsVersion(NodeOutcome outcome) {
         if (context.boundsVersion() == 0
                 || !(outcome instanceof Outcome.Done done)
                 || done.result() instanceof Result.AdminCompleted) return outcome;

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -50,9 +51,9 @@ public interface ParticipantContext {
     void tellLeader(TransactionQuery message, Duration timeout);
 
     /// Answers a plain query from the current state.
-    Outcome read(Query query);
+    NodeOutcome read(Query query);
 
-    void answer(Request request, Outcome outcome);
+    void answer(Request request, NodeOutcome outcome);
 
     /// False if too many reads wait for a reader thread.
     boolean canStartRead();

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
@@ -65,7 +66,7 @@ final class PlainReads {
                     () -> read(request, query, evidence, timeToCover(request, query), untilNanos));
             return;
         }
-        Outcome outcome = context.read(query);
+        NodeOutcome outcome = context.read(query);
         context.answer(
                 request,
                 outcome instanceof Outcome.Done done ? done.withEvidence(truthful) : outcome);

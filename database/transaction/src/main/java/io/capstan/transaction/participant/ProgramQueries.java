@@ -2,8 +2,10 @@ package io.capstan.transaction.participant;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -53,7 +55,7 @@ final class ProgramQueries {
             long untilNanos,
             Runnable again) {
         ShardStore store = context.store();
-        Optional<Outcome> refusal = store.programs().refusal(call, context.programs());
+        Optional<NodeOutcome> refusal = store.programs().refusal(call, context.programs());
         if (refusal.isPresent()) {
             context.answer(request, refusal.get());
             return;
@@ -132,8 +134,7 @@ final class ProgramQueries {
     private void refuse(Waiting query, ErrorCode code, String why) {
         context.answer(
                 query.request(),
-                new Outcome.Refused(
-                        code, "shard " + context.store().shard() + " " + why + "; try again"));
+                new Refusal(code, "shard " + context.store().shard() + " " + why + "; try again"));
     }
 
     private boolean isOver(Waiting query) {

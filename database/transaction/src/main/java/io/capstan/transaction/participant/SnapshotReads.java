@@ -3,8 +3,10 @@ package io.capstan.transaction.participant;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -52,17 +54,17 @@ final class SnapshotReads {
     }
 
     /// Why this shard cannot answer the read; empty if it can.
-    Optional<Outcome> refusal(RowsToRead target) {
+    Optional<NodeOutcome> refusal(RowsToRead target) {
         if (target instanceof RowsToRead.Page page
                 && context.store().descriptor().partitioning() == Partitioning.RANGE
                 && !page.keys().contains(page.start()))
             return Optional.of(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.MALFORMED,
                             "the read begins outside its range; continue a scan only from its own pages"));
         if (target instanceof RowsToRead.Part part && !staysWithinKeys(part))
             return Optional.of(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.MALFORMED,
                             "the scan has ranges outside its keys; widen the keys"));
         return context.store().refusal(target);
@@ -75,7 +77,7 @@ final class SnapshotReads {
     }
 
     /// The time of the last applied entry, and who may know of later commits to this shard's rows.
-    Outcome freshTime() {
+    NodeOutcome freshTime() {
         ShardStore store = context.store();
         return store.refusalOfAll()
                 .orElseGet(() ->
@@ -191,29 +193,30 @@ final class SnapshotReads {
             return true;
         }
 
-        private Optional<Outcome> obstacle() {
+        private Optional<NodeOutcome> obstacle() {
             ShardStore store = context.store();
             // The bounds may have changed while the read waited.
-            Optional<Outcome> moved = store.refusal(target);
+            Optional<NodeOutcome> moved = store.refusal(target);
             if (moved.isPresent()) return moved;
             if (store.hasPending())
                 return Optional.of(
-                        new Outcome.Refused(
+                        new Refusal(
                                 ErrorCode.DISK_STALLED,
                                 "the store of " + store.shard() + " is behind; try again"));
             if (!isReadable(time))
                 return Optional.of(
-                        new Outcome.Refused(
-                                ErrorCode.LEVEL_UNAVAILABLE,
-                                store.shard()
-                                        + " no longer has the versions of "
-                                        + time
-                                        + "; use a shorter transaction, or a table with a longer version_age"));
+                        new Refusal(
+                                        ErrorCode.LEVEL_UNAVAILABLE,
+                                        store.shard()
+                                                + " no longer has the versions of "
+                                                + time
+                                                + "; use a shorter transaction, or a table with a longer version_age")
+                                .because(Refusal.Reason.VERSIONS_GONE, store.shard().toString()));
             return Optional.empty();
         }
 
         /// Empty if a reader thread has taken over.
-        private Optional<Outcome> readOrStart() {
+        private Optional<NodeOutcome> readOrStart() {
             if (hasFetched || read.lock().isPresent() || !TransactionReader.walksOver(target))
                 return readNow();
             hasFetched = true;
@@ -226,7 +229,7 @@ final class SnapshotReads {
             if (context.isAwaited(request)) run();
         }
 
-        private Optional<Outcome> readNow() {
+        private Optional<NodeOutcome> readNow() {
             TransactionReader reader = context.store().readerAt(time);
             return switch (target) {
                 case RowsToRead.Keys keys -> Optional.of(get(reader, keys.keys()));
@@ -236,15 +239,15 @@ final class SnapshotReads {
             };
         }
 
-        private Outcome recheck(TransactionReader reader, RowsToRead.Recheck earlier) {
+        private NodeOutcome recheck(TransactionReader reader, RowsToRead.Recheck earlier) {
             boolean changed = reader.firstChange(earlier.keys(), earlier.pages()).isPresent();
             return answer(List.of(), Optional.empty(), List.of(), changed);
         }
 
-        private Optional<Outcome> start(RowsToRead.Part part) {
+        private Optional<NodeOutcome> start(RowsToRead.Part part) {
             if (!context.canStartRead())
                 return Optional.of(
-                        new Outcome.Refused(
+                        new Refusal(
                                 ErrorCode.OVERLOADED,
                                 "too many scans wait for the node of "
                                         + context.store().shard()
@@ -260,7 +263,7 @@ final class SnapshotReads {
             return Optional.empty();
         }
 
-        private Outcome get(TransactionReader reader, List<Bytes> keys) {
+        private NodeOutcome get(TransactionReader reader, List<Bytes> keys) {
             List<Row> rows = new ArrayList<>();
             List<KeyRead> reads = new ArrayList<>();
             long bytes = 0;
@@ -280,7 +283,7 @@ final class SnapshotReads {
                     differsFromSnapshot(reads, List.of()));
         }
 
-        private Outcome scan(TransactionReader reader, RowsToRead.Page page) {
+        private NodeOutcome scan(TransactionReader reader, RowsToRead.Page page) {
             TransactionReader.ScannedPage found =
                     reader.scan(page, context.store().descriptor().range().until());
             return answer(
@@ -296,7 +299,7 @@ final class SnapshotReads {
                     || context.store().readerAt(snapshot).firstChange(keys, pages).isPresent();
         }
 
-        private Outcome answer(
+        private NodeOutcome answer(
                 List<Row> rows, Optional<PageRead> page, List<Bytes> unread, boolean changed) {
             List<TransactionResult.ShardPosition> here =
                     List.of(

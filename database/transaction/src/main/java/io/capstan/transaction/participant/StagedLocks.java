@@ -3,7 +3,8 @@ package io.capstan.transaction.participant;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.KeyRange;
@@ -92,7 +93,7 @@ final class StagedLocks {
         return context.store().transactions().prepared().blocks(each.row().by());
     }
 
-    private Outcome outcome(Waiting each) {
+    private NodeOutcome outcome(Waiting each) {
         if (each.request().operation() instanceof Command)
             return locked(ErrorCode.OVERLOADED, each.row());
         List<Attempt> blockers = isBlocked(each) ? heartbeats.blockers(each.row().by()) : List.of();
@@ -101,8 +102,8 @@ final class StagedLocks {
                 HybridTime.ZERO);
     }
 
-    private static Outcome locked(ErrorCode code, StagedLookups.Reserved row) {
-        return new Outcome.Refused(code, StagedLookups.describe(row));
+    private static NodeOutcome locked(ErrorCode code, StagedLookups.Reserved row) {
+        return new Refusal(code, StagedLookups.describe(row));
     }
 
     void addActivities(List<TransactionActivity> activities) {

@@ -2,8 +2,9 @@ package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
@@ -28,24 +29,23 @@ final class StagedReads {
     }
 
     /// A part that was dropped must not look like one without these writes.
-    Outcome read(RowsToRead target, StagedRead read) {
+    NodeOutcome read(RowsToRead target, StagedRead read) {
         ShardStore store = context.store();
         if (store.hasPending())
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.DISK_STALLED,
                     "the store of " + store.shard() + " is behind; try again");
         if (store.transactions().outcome(read.attempt(), store.appliedStamp()).isPresent())
-            return new Outcome.Refused(
+            return new Refusal(
                     ErrorCode.TRANSACTION_ENDED,
                     "the transaction was aborted, because its shards did not hear from it; run it again");
         Optional<StagedPart> part = store.transactions().staged().of(read.attempt());
         if (target instanceof RowsToRead.Keys keys) return get(part, read, keys.keys());
         if (target instanceof RowsToRead.Page page) return scan(part, read, page);
-        return new Outcome.Refused(
-                ErrorCode.MALFORMED, "staged writes are read by keys or by pages");
+        return new Refusal(ErrorCode.MALFORMED, "staged writes are read by keys or by pages");
     }
 
-    private Outcome get(Optional<StagedPart> part, StagedRead read, List<Bytes> keys) {
+    private NodeOutcome get(Optional<StagedPart> part, StagedRead read, List<Bytes> keys) {
         var found = new StagedLookups.OwnWrites(new ArrayList<>(), new ArrayList<>(), Bytes.EMPTY);
         int done = part.isEmpty() ? keys.size() : 0;
         StagedLookups lookups = lookups();
@@ -54,7 +54,7 @@ final class StagedReads {
         return answer(found, Optional.empty(), keys.subList(done, keys.size()));
     }
 
-    private Outcome scan(Optional<StagedPart> part, StagedRead read, RowsToRead.Page page) {
+    private NodeOutcome scan(Optional<StagedPart> part, StagedRead read, RowsToRead.Page page) {
         ShardDescriptor shard = context.store().descriptor();
         Bytes end = page.keys().until();
         boolean endsHere =
@@ -69,7 +69,7 @@ final class StagedReads {
         return answer(found, Optional.of(covered), List.of());
     }
 
-    private Outcome answer(
+    private NodeOutcome answer(
             StagedLookups.OwnWrites found, Optional<PageRead> page, List<Bytes> unread) {
         return context.done(
                 new TransactionResult.RowsRead(

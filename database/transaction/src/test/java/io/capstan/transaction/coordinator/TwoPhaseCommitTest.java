@@ -15,6 +15,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
@@ -47,7 +48,7 @@ class TwoPhaseCommitTest {
 
     private final FixedShards directory = new FixedShards();
     private final List<Request> sent = new ArrayList<>();
-    private final List<Outcome> replies = new ArrayList<>();
+    private final List<NodeOutcome> replies = new ArrayList<>();
     private final ShardCalls calls = new ShardCalls(new NodeId(1), new ClientId(1));
 
     @Test
@@ -102,14 +103,14 @@ class TwoPhaseCommitTest {
                 .start();
     }
 
-    private void answer(ShardId shard, Outcome outcome) {
+    private void answer(ShardId shard, NodeOutcome outcome) {
         Request request = sent.removeFirst();
         assertThat(request.shard()).isEqualTo(shard);
         calls.answered(request.id(), outcome);
     }
 
     /// An answer from the bounds after the split.
-    private static Outcome done(ShardId shard, Result result) {
+    private static NodeOutcome done(ShardId shard, Result result) {
         return new Outcome.Done(
                 result, shard, BoundsVersion.mark(ReadPosition.atIndex(1, TIME), 1), TIME);
     }
@@ -138,6 +139,6 @@ class TwoPhaseCommitTest {
 
     private boolean record(Object effect) {
         return (effect instanceof Request request && sent.add(request))
-                || (effect instanceof Outcome outcome && replies.add(outcome));
+                || (effect instanceof NodeOutcome outcome && replies.add(outcome));
     }
 }

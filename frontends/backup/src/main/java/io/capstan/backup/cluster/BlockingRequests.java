@@ -1,9 +1,10 @@
 package io.capstan.backup.cluster;
 
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -32,11 +33,10 @@ final class BlockingRequests {
                 .orElse(true);
     }
 
-    static Outcome.Done awaitDone(CompletionStage<RequestResult> read) {
+    static Outcome.Done awaitDone(CompletionStage<FinishedRequest> read) {
         return switch (await(read).outcome()) {
             case Outcome.Done done -> done;
-            case Outcome.Refused refused ->
-                    throw CapstanException.refused(refused.code(), refused.message());
+            case Refusal refused -> throw CapstanException.refused(refused);
             case Outcome.Unknown _, Outcome.Redirected _ ->
                     throw CapstanException.refused(
                             ErrorCode.NO_ANSWER, "a read got no answer; check `capstan status`");

@@ -127,7 +127,7 @@ final class LiveReplicaRows {
                         ? ReplicaCount.ALL
                         : ReplicaCount.exactly(table.policy().replicas() - missing);
         return BlockingRequests.awaitDone(
-                client.submit(
+                client.send(
                         shard,
                         level,
                         count,

@@ -11,7 +11,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PlacementCheck;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,7 +48,7 @@ public final class PlacementTarget {
                 .filter(name -> !byName.containsKey(name))
                 .map(name -> "no node that takes replicas is named " + name)
                 .findFirst()
-                .or(() -> check.refusal(policy, here(saved)).map(Outcome.Refused::message));
+                .or(() -> check.refusal(policy, here(saved)).map(Refusal::message));
     }
 
     /// With the ids that its nodes have in this cluster.

@@ -10,6 +10,7 @@ import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.compat.ReleasedRoles;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
@@ -52,7 +53,7 @@ public record SavedUsers(Roles roles) {
         var row =
                 new SavedRow(
                         TABLE.policy().partitioning().routingKey(CatalogKeys.ROLES),
-                        List.of(new SavedRow.Value(RoleCodec.encodeAll(roles), HybridTime.ZERO)));
+                        List.of(new SavedRow.Value(ReleasedRoles.encode(roles), HybridTime.ZERO)));
         return new ArrayDeque<>(List.of(row))::poll;
     }
 
@@ -65,11 +66,7 @@ public record SavedUsers(Roles roles) {
     public int restore(CapstanClient client, boolean withAccessKeys) {
         Roles present = client.roles();
         List<Role> missing =
-                roles.all().stream()
-                        .filter(role ->
-                                present.find(role.name()).isEmpty()
-                                        && !role.name().startsWith(Roles.UNDO_PREFIX))
-                        .toList();
+                roles.all().stream().filter(role -> present.find(role.name()).isEmpty()).toList();
         List<RoleChange> changes = new ArrayList<>();
         for (Role role : missing) changes.add(new RoleChange.Create(role.name(), role.canLogIn()));
         for (Role role : missing) {

@@ -317,6 +317,6 @@ public final class Snapshot {
                 new TransactionQuery.Read(
                         new RowsToRead.Page(KeyRange.ALL, start, limit), at, Optional.empty());
         return BlockingRequests.read(() ->
-                BlockingRequests.awaitDone(client.submit(table, Consistency.LINEARIZABLE, query)));
+                BlockingRequests.awaitDone(client.send(table, Consistency.LINEARIZABLE, query)));
     }
 }

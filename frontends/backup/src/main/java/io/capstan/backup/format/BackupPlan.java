@@ -2,7 +2,7 @@ package io.capstan.backup.format;
 
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;

@@ -4,6 +4,7 @@ import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.PartialCatalog;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.SqlDatabase;
+import io.capstan.backup.compat.EarlierBackups;
 import io.capstan.backup.format.SavedPlacement;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.client.net.CapstanClient;
@@ -12,7 +13,6 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
-import io.capstan.core.shard.PartitionLayout;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
@@ -23,12 +23,11 @@ import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
-import io.capstan.sql.schema.NewFormats;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.TablePartitions;
 import io.capstan.sql.schema.TypeDefinition;
+import io.capstan.sql.schema.compat.NewFormats;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -280,20 +279,6 @@ final class DatabaseRestore {
                 .getOrDefault(table, table);
     }
 
-    /// An earlier release saves a directory table like a range table; its definition tells them
-    /// apart.
-    SavedPlacement withLayout(String table, SavedPlacement placement) {
-        Optional<PartitionLayout> layout =
-                saved.catalog().tables().stream()
-                        .filter(each ->
-                                each.storage().isDirectory()
-                                        && each.storage().keyspace().name().equals(table))
-                        .map(each -> PartitionedKeys.layout(new TablePartitions(each).format()))
-                        .findFirst();
-        return new SavedPlacement(
-                placement.ofTable(), placement.layout().or(() -> layout), placement.entries());
-    }
-
     /// Counts the rows that the catalog before or after shows, whether or not they are stored.
     BiConsumer<SavedRow, SavedRow> counter(TablePolicy policy, RestoreChanges into) {
         Map<Integer, String> before = rowStorage(present);
@@ -347,5 +332,9 @@ final class DatabaseRestore {
                 .filter(table -> other.entry(table.oid()).isEmpty())
                 .map(table -> PartialCatalog.name(one, table))
                 .toList();
+    }
+
+    SavedPlacement withLayout(String table, SavedPlacement placement) {
+        return EarlierBackups.withLayout(saved.catalog(), table, placement);
     }
 }

@@ -9,7 +9,7 @@ import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -107,7 +107,7 @@ public record RestoreOptions(
     /// Refuses a new name that this table cannot have.
     public static void checkName(String old, String name) {
 
-        Optional<Outcome.Refused> refusal = RequestLimits.nameRefusal(name);
+        Optional<Refusal> refusal = RequestLimits.nameRefusal(name);
         if (refusal.isPresent()) throw new BackupException("%s", refusal.get().message());
         if (SavedSqlCatalog.isIn(old)
                 ? !SavedSqlCatalog.isIn(name)

@@ -1,12 +1,13 @@
 package io.capstan.backup.log;
 
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.feed.FeedFollower;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import java.time.Duration;
@@ -32,7 +33,7 @@ final class Polls {
 
     private record Poll(TableId table, FeedFollower feed, FeedFollower.NumberedPoll numbered) {}
 
-    private record Sent(Poll poll, long atNanos, CompletableFuture<RequestResult> answer) {}
+    private record Sent(Poll poll, long atNanos, CompletableFuture<FinishedRequest> answer) {}
 
     private final CapstanClient client;
     private final ClientRuntime runtime;
@@ -74,8 +75,8 @@ final class Polls {
 
     private void send(Poll poll, long now) {
         FeedPoll asked = poll.numbered.poll();
-        CompletableFuture<RequestResult> answer =
-                client.submit(
+        CompletableFuture<FinishedRequest> answer =
+                client.send(
                                 poll.table,
                                 Consistency.LINEARIZABLE,
                                 new FeedPoll(
@@ -95,7 +96,7 @@ final class Polls {
 
     private boolean report(Sent sent) {
         if (!sent.answer.isDone()) return false;
-        Outcome outcome =
+        NodeOutcome outcome =
                 sent.answer.isCompletedExceptionally()
                         ? new Outcome.Unknown("no answer")
                         : sent.answer.resultNow().outcome();

@@ -11,7 +11,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedChange;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import java.util.Optional;
@@ -89,7 +89,7 @@ final class TableFollower {
 
     /// Why it makes no progress.
     Optional<String> obstacle() {
-        return feed.failure().map(Outcome.Refused::message).or(feed::obstacle);
+        return feed.failure().map(Refusal::message).or(feed::obstacle);
     }
 
     /// A node whose catalog is behind refuses a table that exists.

@@ -9,9 +9,9 @@ import io.capstan.backup.row.SavedRow;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.compat.ReleasedRoles;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.wire.RoleCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.util.Map;
@@ -34,7 +34,7 @@ final class UsersAndSettings {
                 .forEach((name, value) -> settings.text(name).text(value));
         Bytes users =
                 SavedUsers.of(client, _ -> {})
-                        .map(saved -> RoleCodec.encodeAll(saved.roles()))
+                        .map(saved -> ReleasedRoles.encode(saved.roles()))
                         .orElse(Bytes.EMPTY);
         new TreeMap<>(Map.of(SETTINGS, settings.take(), CatalogKeys.ROLES, users))
                 .forEach((key, value) -> {

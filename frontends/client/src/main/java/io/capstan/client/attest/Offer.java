@@ -2,7 +2,9 @@ package io.capstan.client.attest;
 
 import io.capstan.core.attest.Attestation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +21,7 @@ public final class Offer {
     static final int MAX_PER_VOTER = 4;
 
     private final List<Attestation> attestations = new ArrayList<>(4);
-    private @Nullable Outcome outcome;
+    private @Nullable NodeOutcome outcome;
 
     public void add(Attestation attestation) {
         int oldest = -1;
@@ -31,12 +33,12 @@ public final class Offer {
         if (attestations.size() < MAX_ATTESTATIONS) attestations.add(attestation);
     }
 
-    public void claim(Outcome claimed) {
+    public void claim(NodeOutcome claimed) {
         outcome = claimed;
     }
 
     public boolean isRefusal(ErrorCode code) {
-        return outcome instanceof Outcome.Refused refused && refused.code() == code;
+        return outcome instanceof Refusal refused && refused.code() == code;
     }
 
     public Optional<Outcome.Done> done() {

@@ -13,7 +13,9 @@ import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.FeedChange;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
@@ -81,7 +83,7 @@ public final class NearCacheCore {
 
     private void feedAnswered(FeedFollower follower) {
         if (reader == null) return;
-        obstacle = follower.failure().map(Outcome.Refused::message).or(follower::obstacle);
+        obstacle = follower.failure().map(Refusal::message).or(follower::obstacle);
         if (follower.failure().isPresent()) {
             endFeed();
             port.schedule(RESTART_PAUSE, this::start);
@@ -108,7 +110,10 @@ public final class NearCacheCore {
 
     /// If the cache has the row, `found` runs before this returns.
     public void get(
-            Bytes key, Duration bound, Consumer<Optional<Row>> found, Consumer<Outcome> failed) {
+            Bytes key,
+            Duration bound,
+            Consumer<Optional<Row>> found,
+            Consumer<NodeOutcome> failed) {
         long now = port.monotonicNanos();
         Consistency level = new Consistency.Bounded(bound);
         boolean isProven =
@@ -129,7 +134,10 @@ public final class NearCacheCore {
     }
 
     private void fill(
-            Bytes key, Consistency level, Consumer<Optional<Row>> found, Consumer<Outcome> failed) {
+            Bytes key,
+            Consistency level,
+            Consumer<Optional<Row>> found,
+            Consumer<NodeOutcome> failed) {
         long fill = rows.beginFill(key);
         read(
                 key,
@@ -145,7 +153,10 @@ public final class NearCacheCore {
     }
 
     private void read(
-            Bytes key, Consistency level, Consumer<Optional<Row>> found, Consumer<Outcome> failed) {
+            Bytes key,
+            Consistency level,
+            Consumer<Optional<Row>> found,
+            Consumer<NodeOutcome> failed) {
         port.submit(
                 new ClientRequest(
                         context.table().id(),
@@ -193,7 +204,7 @@ public final class NearCacheCore {
         }
 
         @Override
-        public void submit(ClientRequest request, Consumer<Outcome> then) {
+        public void submit(ClientRequest request, Consumer<NodeOutcome> then) {
             long sent = port.monotonicNanos();
             port.submit(
                     request,

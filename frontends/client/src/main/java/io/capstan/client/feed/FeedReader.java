@@ -8,7 +8,7 @@ import io.capstan.core.feed.FeedFollower;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.FeedPoll;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
 import java.util.List;
@@ -86,7 +86,7 @@ public final class FeedReader {
 
     /// A quick node can answer before `submit` returns. Its batch would then overtake the one that
     /// [#take] is just returning.
-    private void answered(long number, Outcome outcome) {
+    private void answered(long number, NodeOutcome outcome) {
         if (isClosed) return;
         if (isSending) {
             port.schedule(Duration.ZERO, () -> answered(number, outcome));

@@ -3,6 +3,7 @@ package io.capstan.client.net;
 import io.capstan.client.ClientOptions;
 import io.capstan.client.ClientRequest;
 import io.capstan.client.Finished;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.RequestResult;
 import io.capstan.client.Requester;
@@ -312,11 +313,36 @@ public final class CapstanClient implements AutoCloseable {
     /// Like [#submit], sent to this shard.
     public CompletionStage<RequestResult> submit(
             TableId table, ShardId shard, Consistency level, Operation ask) {
-        return connection.submit(request(table, shard, level, ask));
+        return send(table, shard, level, ask).thenApply(FinishedRequest::toPublic);
     }
 
     /// Like [#submit], with the number of replicas that must answer, or hold a write.
     public CompletionStage<RequestResult> submit(
+            TableId table, Consistency level, ReplicaCount replies, Operation ask) {
+        return send(table, level, replies, ask).thenApply(FinishedRequest::toPublic);
+    }
+
+    /// Like [#submit], to so many replicas of this shard.
+    @Internal
+    public CompletionStage<RequestResult> submit(
+            ShardDescriptor shard, Consistency level, ReplicaCount replies, Operation ask) {
+        return send(shard, level, replies, ask).thenApply(FinishedRequest::toPublic);
+    }
+
+    /// Like [#submit], for Capstan's own code: a refusal keeps its fields.
+    @Internal
+    public CompletionStage<FinishedRequest> send(TableId table, Consistency level, Operation ask) {
+        return send(table, ShardId.NONE, level, ask);
+    }
+
+    @Internal
+    public CompletionStage<FinishedRequest> send(
+            TableId table, ShardId shard, Consistency level, Operation ask) {
+        return connection.submit(request(table, shard, level, ask));
+    }
+
+    @Internal
+    public CompletionStage<FinishedRequest> send(
             TableId table, Consistency level, ReplicaCount replies, Operation ask) {
         return connection.submit(
                 new ClientRequest(
@@ -329,9 +355,8 @@ public final class CapstanClient implements AutoCloseable {
                         deadline));
     }
 
-    /// Like [#submit], to so many replicas of this shard.
     @Internal
-    public CompletionStage<RequestResult> submit(
+    public CompletionStage<FinishedRequest> send(
             ShardDescriptor shard, Consistency level, ReplicaCount replies, Operation ask) {
         return connection.submit(
                 new ClientRequest(
@@ -348,7 +373,7 @@ public final class CapstanClient implements AutoCloseable {
     public CompletionStage<Result.RowsDigest> digest(
             ShardDescriptor shard, ReplicaId replica, HybridTime at, Bytes after, int limit) {
         Query page = new Query.Digest(replica, at, after, limit);
-        return submit(shard.table(), shard.shard(), Consistency.EVENTUAL, page)
+        return send(shard.table(), shard.shard(), Consistency.EVENTUAL, page)
                 .thenApply(result -> {
                     if (result.outcome() instanceof Outcome.Done done
                             && done.result() instanceof Result.RowsDigest digested) return digested;
@@ -412,11 +437,11 @@ public final class CapstanClient implements AutoCloseable {
         return connection.submit(request).thenApply(CapstanClient::done);
     }
 
-    CompletionStage<RequestResult> submit(ClientRequest request) {
+    CompletionStage<FinishedRequest> submit(ClientRequest request) {
         return connection.submit(request);
     }
 
-    CompletionStage<RequestResult> submit(ClientRequest request, SessionToken token) {
+    CompletionStage<FinishedRequest> submit(ClientRequest request, SessionToken token) {
         return connection.submit(request, connection.callerTrace(), connection.requester(), token);
     }
 
@@ -432,7 +457,7 @@ public final class CapstanClient implements AutoCloseable {
 
     /// The request's outcome with its receipt; throws unless it is done.
     CompletionStage<Response<Outcome.Done>> withReceipt(
-            ClientRequest request, RequestResult result) {
+            ClientRequest request, FinishedRequest result) {
         Outcome.Done done = done(result);
         Address contact = connection.address(result.contact());
         return names.load(done.evidence())
@@ -440,7 +465,7 @@ public final class CapstanClient implements AutoCloseable {
                 .thenApply(receipt -> new Response<>(done, receipt));
     }
 
-    static Outcome.Done done(RequestResult result) {
+    static Outcome.Done done(FinishedRequest result) {
         if (result.outcome() instanceof Outcome.Done done) return done;
         throw CapstanException.of(result.outcome());
     }

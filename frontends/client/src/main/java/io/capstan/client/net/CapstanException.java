@@ -3,6 +3,7 @@ package io.capstan.client.net;
 import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.core.Internal;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import java.time.Duration;
@@ -13,47 +14,47 @@ import java.util.Optional;
 public final class CapstanException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final transient Optional<Refusal> refusal;
+    private final transient NodeOutcome outcome;
 
-    private CapstanException(String message, Optional<Refusal> refusal) {
+    private CapstanException(String message, NodeOutcome outcome) {
         super(message, null, true, false);
-        this.refusal = refusal;
+        this.outcome = outcome;
     }
 
-    private CapstanException(Outcome.Refused refused, Refusal fields) {
-        this(refused.code() + ": " + refused.message(), Optional.of(fields));
+    private CapstanException(String message) {
+        this(message, new Outcome.Unknown(message));
     }
 
     @Internal
     public static CapstanException ofStep(TransactionFailure failure) {
-        return failure.ownReason() != Refusal.Reason.NONE
-                        && failure.outcome() instanceof Outcome.Refused refused
-                ? new CapstanException(
-                        refused,
-                        new Refusal(refused.code(), failure.ownReason(), "", Optional.empty()))
-                : of(failure.outcome());
+        return of(failure.outcome());
     }
 
-    static CapstanException of(Outcome outcome) {
+    @Internal
+    public static CapstanException refused(Refusal refusal) {
+        return of(refusal);
+    }
+
+    static CapstanException of(NodeOutcome outcome) {
         return switch (outcome) {
-            case Outcome.Refused refused -> new CapstanException(refused, Refusal.of(refused));
+            case Refusal refusal ->
+                    new CapstanException(refusal.code() + ": " + refusal.message(), refusal);
             case Outcome.Unknown unknown ->
-                    new CapstanException("outcome unknown: " + unknown.reason(), Optional.empty());
+                    new CapstanException("outcome unknown: " + unknown.reason(), unknown);
             case Outcome.Redirected redirected ->
-                    new CapstanException("redirected without end: " + redirected, Optional.empty());
-            case Outcome.Done done ->
-                    new CapstanException("unexpected answer: " + done, Optional.empty());
+                    new CapstanException("redirected without end: " + redirected);
+            case Outcome.Done done -> new CapstanException("unexpected answer: " + done);
         };
     }
 
     /// A refusal that needs no answer of a node.
     public static CapstanException refused(ErrorCode code, String message) {
-        return of(new Outcome.Refused(code, message));
+        return of(new Refusal(code, message));
     }
 
     /// The error code; empty if the outcome is unknown.
     public Optional<ErrorCode> code() {
-        return refusal.map(Refusal::code);
+        return refusal().map(Refusal::code);
     }
 
     /// How long to wait before sending the request again, if a node has refused it for overload.
@@ -67,21 +68,19 @@ public final class CapstanException extends RuntimeException {
     }
 
     public boolean isUnknown() {
-        return refusal.isEmpty();
+        return refusal().isEmpty();
     }
 
     /// Empty if the outcome is unknown.
     @Internal
     public Optional<Refusal> refusal() {
-        return refusal;
+        return outcome instanceof Refusal refusal ? Optional.of(refusal) : Optional.empty();
     }
 
     /// For a node that passes the failure on to its own client, which begins the message in the
     /// same way.
     @Internal
-    public Outcome toOutcome() {
-        String why = String.valueOf(getMessage()).replaceFirst("^(CAP-\\d+|outcome unknown): ", "");
-        return code().<Outcome>map(code -> new Outcome.Refused(code, why))
-                .orElseGet(() -> new Outcome.Unknown(why));
+    public NodeOutcome toOutcome() {
+        return outcome;
     }
 }

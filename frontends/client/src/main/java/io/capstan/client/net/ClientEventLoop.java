@@ -2,8 +2,8 @@ package io.capstan.client.net;
 
 import io.capstan.client.ClientOptions;
 import io.capstan.client.ClientRequest;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.PortSession;
-import io.capstan.client.RequestResult;
 import io.capstan.client.Requester;
 import io.capstan.client.Session;
 import io.capstan.client.SessionCore;
@@ -22,8 +22,10 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
@@ -72,7 +74,7 @@ final class ClientEventLoop implements AutoCloseable {
 
     /// `loop` completes the future. So a statement on another loop of the node gets no answer in
     /// the middle of a pass, and its transaction's next step is that loop's work.
-    private record Waiter(CompletableFuture<RequestResult> future, ClientRuntime loop) {}
+    private record Waiter(CompletableFuture<FinishedRequest> future, ClientRuntime loop) {}
 
     private final List<Address> contacts;
 
@@ -97,7 +99,7 @@ final class ClientEventLoop implements AutoCloseable {
     private final Runnable disconnect;
     private final Map<Long, Waiter> pending = new HashMap<>();
 
-    private final ArrayDeque<RequestResult> finished = new ArrayDeque<>();
+    private final ArrayDeque<FinishedRequest> finished = new ArrayDeque<>();
     private int unsentReads;
     private boolean drainScheduled;
     private volatile boolean closed;
@@ -210,7 +212,7 @@ final class ClientEventLoop implements AutoCloseable {
     }
 
     /// Called in the host's turn, so the programs' callbacks run after it.
-    private void answered(RequestId id, Outcome outcome) {
+    private void answered(RequestId id, NodeOutcome outcome) {
         ((PortSession) core).answered(id, outcome, now());
         drainSoon();
     }
@@ -220,7 +222,7 @@ final class ClientEventLoop implements AutoCloseable {
     }
 
     /// From any thread.
-    CompletableFuture<RequestResult> submit(ClientRequest request) {
+    CompletableFuture<FinishedRequest> submit(ClientRequest request) {
         return submit(request, callerTrace(), requester());
     }
 
@@ -285,16 +287,16 @@ final class ClientEventLoop implements AutoCloseable {
     }
 
     /// The same for this requester, and as a part of this trace unless that is none.
-    CompletableFuture<RequestResult> submit(
+    CompletableFuture<FinishedRequest> submit(
             ClientRequest given, TraceContext trace, Requester forWhom) {
         return submit(given, trace, forWhom, SessionToken.NONE);
     }
 
     /// The same with this token in place of the session's, unless it is none.
-    CompletableFuture<RequestResult> submit(
+    CompletableFuture<FinishedRequest> submit(
             ClientRequest given, TraceContext trace, Requester forWhom, SessionToken token) {
         ClientRequest request = withTrace(given, trace);
-        CompletableFuture<RequestResult> future = runtime.newFuture();
+        CompletableFuture<FinishedRequest> future = runtime.newFuture();
         Waiter waiter = new Waiter(future, runtime.ofCaller());
         try {
             runtime.execute(() -> {
@@ -347,18 +349,18 @@ final class ClientEventLoop implements AutoCloseable {
                 request.deadline());
     }
 
-    private static Outcome closed() {
-        return new Outcome.Refused(ErrorCode.OVERLOADED, "this client is closed; open another one");
+    private static NodeOutcome closed() {
+        return new Refusal(ErrorCode.OVERLOADED, "this client is closed; open another one");
     }
 
-    private static Outcome timeIsOver() {
-        return new Outcome.Refused(
+    private static NodeOutcome timeIsOver() {
+        return new Refusal(
                 ErrorCode.EXPIRED,
                 "the total deadline had passed before this request was sent; allow more time");
     }
 
-    private static RequestResult ended(Outcome outcome, int attempts) {
-        return new RequestResult(0, outcome, attempts, Consistency.EVENTUAL, NodeId.NONE, 0);
+    private static FinishedRequest ended(NodeOutcome outcome, int attempts) {
+        return new FinishedRequest(0, outcome, attempts, Consistency.EVENTUAL, NodeId.NONE, 0);
     }
 
     /// The address of a contact or link that brought an answer.
@@ -428,7 +430,7 @@ final class ClientEventLoop implements AutoCloseable {
     /// the reason if that is impossible.
     CompletableFuture<String> importSession(SessionTokenText.ClusterToken token) {
         return askLoop(() -> {
-            Optional<Outcome.Refused> refusal = core.importSession(token);
+            Optional<Refusal> refusal = core.importSession(token);
             if (refusal.isPresent()) throw CapstanException.of(refusal.get());
             return core.exportSession();
         });
@@ -459,7 +461,7 @@ final class ClientEventLoop implements AutoCloseable {
         finished.addAll(core.drainResults());
         int reads = 0;
         while (reads < maxReads && !finished.isEmpty()) {
-            RequestResult next = finished.remove();
+            FinishedRequest next = finished.remove();
             if (next.outcome() instanceof Outcome.Done done && done.result() instanceof Result.Rows)
                 reads++;
             Waiter waiter = pending.remove(next.ticket());
@@ -467,7 +469,7 @@ final class ClientEventLoop implements AutoCloseable {
         }
     }
 
-    private void answer(Waiter waiter, RequestResult result) {
+    private void answer(Waiter waiter, FinishedRequest result) {
         Runnable complete = () -> waiter.future().complete(result);
         if (waiter.loop().equals(runtime)) {
             complete.run();
@@ -482,10 +484,9 @@ final class ClientEventLoop implements AutoCloseable {
     }
 
     /// If no node has answered, the message must name the addresses.
-    private RequestResult withAddresses(RequestResult result) {
-        return result.outcome() instanceof Outcome.Refused(ErrorCode code, String message)
-                        && code == ErrorCode.NO_ANSWER
-                ? result.withOutcome(new Outcome.Refused(code, message + ": " + addresses()))
+    private FinishedRequest withAddresses(FinishedRequest result) {
+        return result.outcome() instanceof Refusal refusal && refusal.code() == ErrorCode.NO_ANSWER
+                ? result.withOutcome(refusal.withMessage(refusal.message() + ": " + addresses()))
                 : result;
     }
 

@@ -8,6 +8,7 @@ import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.compat.ReleasedServiceCalls;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.Feature;
@@ -18,7 +19,10 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.ServiceCall;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -51,6 +55,15 @@ record ClusterAdministration(CapstanClient client) {
                     ErrorCode.UNKNOWN_NODE,
                     "node " + name + " was removed from the cluster already");
         throw NotFoundErrors.node(name, known.stream().map(NodeEntry::name).sorted().toList());
+    }
+
+    Result.Rows call(ServiceCall.Service service, Bytes body) {
+        var answer =
+                (Result.Rows)
+                        run(ReleasedServiceCalls.toPublic(new ServiceCall(service, body))).result();
+        Optional<NodeOutcome> refusal = ReleasedServiceCalls.refusalIn(answer);
+        if (refusal.isPresent()) throw CapstanException.of(refusal.get());
+        return answer;
     }
 
     void createTable(String name, Map<String, String> options) {

@@ -14,7 +14,7 @@ import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;

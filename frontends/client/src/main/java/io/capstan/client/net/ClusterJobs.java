@@ -13,10 +13,8 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
-import io.capstan.core.request.StandingJobRequests;
-import io.capstan.core.wire.OutcomeCodec;
+import io.capstan.core.request.ServiceCall;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,16 +101,10 @@ public record ClusterJobs(CapstanClient client) {
         return new ClusterAdministration(client).run(operation);
     }
 
-    /// Sends the body of a request about standing jobs, and returns the rows of the answer. A
-    /// refusal travels as a row with an empty key, because after a retry the client would take it
-    /// for an unknown outcome.
+    /// Sends the body of a request about standing jobs, and returns the rows of the answer.
     public List<Row> askAboutStandingJobs(Bytes body) {
-        var request = StandingJobRequests.of(body);
-        List<Row> rows =
-                ((Result.Rows) new ClusterAdministration(client).run(request).result()).rows();
-        for (Row row : rows)
-            if (row.key().isEmpty())
-                throw CapstanException.of(OutcomeCodec.INSTANCE.decode(row.value()));
-        return rows;
+        return new ClusterAdministration(client)
+                .call(ServiceCall.Service.STANDING_JOBS, body)
+                .rows();
     }
 }

@@ -5,7 +5,7 @@ import io.capstan.client.Promise;
 import io.capstan.client.Requester;
 import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionPort;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +43,7 @@ final class EventLoopPort implements TransactionPort {
     }
 
     @Override
-    public void submit(ClientRequest request, Consumer<Outcome> then) {
+    public void submit(ClientRequest request, Consumer<NodeOutcome> then) {
         var unused =
                 connection
                         .submit(request, stepTrace, requester)

@@ -8,7 +8,9 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +72,7 @@ final class FeedTable {
                 });
     }
 
-    private boolean hasLostName(Outcome outcome) {
+    private boolean hasLostName(NodeOutcome outcome) {
         return outcome instanceof Outcome.Done done
                 && CapstanClient.first(done)
                         .filter(row -> ClusterCatalog.table(row).id().equals(table.id()))
@@ -78,7 +80,7 @@ final class FeedTable {
     }
 
     /// The error for a refusal that has ended the feed.
-    CapstanException explain(Outcome.Refused refusal) {
+    CapstanException explain(Refusal refusal) {
         return refusal.code() == ErrorCode.UNKNOWN_TABLE
                 ? lostName()
                 : CapstanException.of(refusal);

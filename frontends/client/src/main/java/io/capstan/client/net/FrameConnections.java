@@ -9,7 +9,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -125,7 +125,7 @@ final class FrameConnections implements NodeConnection.Listener, LinkConnections
 
     /// One node's bad certificate must not fail requests that another node can serve.
     @Override
-    public void loginRefused(NodeId contact, Outcome.Refused why) {
+    public void loginRefused(NodeId contact, Refusal why) {
         failedContacts.add(contact);
         boolean isFinal =
                 why.code() == ErrorCode.LOGIN_FAILED

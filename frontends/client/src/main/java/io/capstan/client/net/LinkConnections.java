@@ -4,7 +4,7 @@ import io.capstan.client.LinkChange;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -112,7 +112,7 @@ final class LinkConnections {
         }
 
         @Override
-        public void loginRefused(NodeId id, Outcome.Refused why) {
+        public void loginRefused(NodeId id, Refusal why) {
             failed(id, why.code() == ErrorCode.LOGIN_FAILED);
         }
 

@@ -6,7 +6,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.feed.FeedRules;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class NearCache implements AutoCloseable {
         if (maxBytes <= 0 || clockError.isNegative())
             throw new IllegalArgumentException(
                     "a near cache needs a positive size, and a clock error that is not negative");
-        Optional<Outcome.Refused> refusal = FeedRules.refusal(table.entry());
+        Optional<Refusal> refusal = FeedRules.refusal(table.entry());
         if (refusal.isPresent()) throw CapstanException.of(refusal.get());
         if (!table.policy().has(Trait.ONE_ORDER))
             throw CapstanException.refused(

@@ -6,7 +6,7 @@ import io.capstan.client.net.security.TlsContext;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.wire.ConnectionFrames;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.NodeIdentity;
@@ -68,7 +68,7 @@ final class NodeConnection implements ContactConnection {
         void notConnected(NodeId contact);
 
         /// Like [#notConnected], because TLS or the login has failed.
-        void loginRefused(NodeId contact, Outcome.Refused why);
+        void loginRefused(NodeId contact, Refusal why);
     }
 
     private final NodeId contact;
@@ -79,7 +79,7 @@ final class NodeConnection implements ContactConnection {
     private final ArrayDeque<Bytes> waiting = new ArrayDeque<>();
     private @Nullable Channel channel;
     private @Nullable Future<?> waitTimer;
-    private Outcome.@Nullable Refused refusal;
+    private @Nullable Refusal refusal;
     private boolean connecting;
     private boolean closed;
 
@@ -189,7 +189,7 @@ final class NodeConnection implements ContactConnection {
     }
 
     private void refused(ErrorCode code, String message) {
-        var why = new Outcome.Refused(code, address + ": " + message);
+        var why = new Refusal(code, address + ": " + message);
         connecting = false;
         channel = null;
         clearWaiting();
@@ -280,7 +280,7 @@ final class NodeConnection implements ContactConnection {
         }
 
         private void received(Channel open, Bytes frame) throws SSLException {
-            Outcome.Refused why = ConnectionFrames.refusalIn(frame).orElse(null);
+            Refusal why = ConnectionFrames.refusalIn(frame).orElse(null);
             if (why != null && (isOpening() || why.code() == ErrorCode.TLS_FAILED))
                 refuse(open, why.code(), why.message());
             else if (expected != null) checkIdentity(open, expected, frame);

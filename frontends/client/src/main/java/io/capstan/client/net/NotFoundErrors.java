@@ -2,6 +2,7 @@ package io.capstan.client.net;
 
 import io.capstan.core.consistency.Suggestion;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Refusal;
 import java.util.List;
 
 /// The errors for unknown tables and nodes, with a suggestion of a similar name.
@@ -9,12 +10,17 @@ final class NotFoundErrors {
     private NotFoundErrors() {}
 
     static CapstanException table(String name, List<String> known) {
+        var refusal =
+                new Refusal(
+                        ErrorCode.UNKNOWN_TABLE,
+                        "there is no table '"
+                                + name
+                                + "'; "
+                                + suggestion(name, known, "`capstan table list` shows all tables"));
         return CapstanException.refused(
-                ErrorCode.UNKNOWN_TABLE,
-                "there is no table '"
-                        + name
-                        + "'; "
-                        + suggestion(name, known, "`capstan table list` shows all tables"));
+                Suggestion.closest(name, known)
+                        .map(near -> refusal.because(Refusal.Reason.MISSPELLED, near))
+                        .orElse(refusal));
     }
 
     static CapstanException node(String name, List<String> known) {

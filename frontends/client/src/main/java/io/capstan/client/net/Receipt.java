@@ -1,7 +1,7 @@
 package io.capstan.client.net;
 
 import io.capstan.client.ClientRequest;
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.id.ShardId;
@@ -52,7 +52,7 @@ public record Receipt(
 
     static Receipt of(
             ClientRequest request,
-            RequestResult result,
+            FinishedRequest result,
             Outcome.Done done,
             Address contact,
             NodeNames names) {

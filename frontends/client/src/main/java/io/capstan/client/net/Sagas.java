@@ -7,12 +7,10 @@ import io.capstan.client.saga.wire.SagaCall;
 import io.capstan.client.saga.wire.SagaCodecs;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
-import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.request.Result;
-import io.capstan.core.request.Row;
-import io.capstan.core.wire.OutcomeCodec;
+import io.capstan.core.request.ServiceCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -174,11 +172,6 @@ public final class Sagas {
                             + " bytes, which is too much; keep large values in a table");
         if (!isSupported) new FeatureCheck(client, Feature.SAGAS).require("a saga");
         isSupported = true;
-        var request = new AdminOperation.SagaRequest(body);
-        var answer = (Result.Rows) new ClusterAdministration(client).run(request).result();
-        for (Row row : answer.rows())
-            if (row.key().isEmpty())
-                throw CapstanException.of(OutcomeCodec.INSTANCE.decode(row.value()));
-        return answer;
+        return new ClusterAdministration(client).call(ServiceCall.Service.SAGAS, body);
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.client.net;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.RequestResult;
 import io.capstan.client.Requests;
@@ -272,7 +273,7 @@ public final class Table {
     /// For a client that many users share: reads with the token of one of them, unless that is
     /// none. It fails unless the outcome is done.
     @Internal
-    public CompletionStage<RequestResult> readWithToken(
+    public CompletionStage<FinishedRequest> sendWithToken(
             Query query, ReadOptions options, SessionToken token) {
         return ask(query, options, deadline(options), token)
                 .thenApply(read -> {
@@ -293,7 +294,7 @@ public final class Table {
         return client.submit(request).thenCompose(result -> client.withReceipt(request, result));
     }
 
-    private record Read(ClientRequest request, RequestResult result) {}
+    private record Read(ClientRequest request, FinishedRequest result) {}
 
     /// A read follows its table to a copy, whose default level may be another one. Only then does
     /// the client learn that level, so it reads again: the old one may be refused, or too weak.
@@ -401,5 +402,13 @@ public final class Table {
     @Deprecated
     public void scan(Bytes from, Bytes until, Wish readOptions, Consumer<Row> seen) {
         scan(from, until, readOptions.toReadOptions(), seen);
+    }
+
+    /// @deprecated use [#sendWithToken]
+    @Deprecated
+    @Internal
+    public CompletionStage<RequestResult> readWithToken(
+            Query query, ReadOptions options, SessionToken token) {
+        return sendWithToken(query, options, token).thenApply(FinishedRequest::toPublic);
     }
 }

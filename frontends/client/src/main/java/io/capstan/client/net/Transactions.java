@@ -1,8 +1,8 @@
 package io.capstan.client.net;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.ReadOptions;
-import io.capstan.client.RequestResult;
 import io.capstan.client.Requests;
 import io.capstan.client.transaction.SmallBatch;
 import io.capstan.client.transaction.TransactionCore;
@@ -21,8 +21,10 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
@@ -65,7 +67,7 @@ public final class Transactions {
     /// How often a client asks whether the cluster has commits by votes, until it has.
     private static final long VERSION_CHECK_NANOS = 10_000_000_000L;
 
-    private record ShardAnswer(TableEntry table, ShardDescriptor listed, Outcome outcome) {
+    private record ShardAnswer(TableEntry table, ShardDescriptor listed, NodeOutcome outcome) {
         ShardId shard() {
             return listed.shard();
         }
@@ -80,7 +82,7 @@ public final class Transactions {
         }
 
         boolean isDenied() {
-            return outcome instanceof Outcome.Refused refused
+            return outcome instanceof Refusal refused
                     && refused.code() == ErrorCode.PERMISSION_DENIED;
         }
     }
@@ -161,7 +163,7 @@ public final class Transactions {
 
     /// Sends a read that needs no transaction, because no other will follow it.
     @Internal
-    public CompletionStage<Outcome> readOnce(
+    public CompletionStage<NodeOutcome> sendOnce(
             TableId table, TransactionQuery.Read read, Duration deadline) {
         return connection
                 .submit(
@@ -172,7 +174,7 @@ public final class Transactions {
                                 read,
                                 TraceContext.NONE,
                                 deadline))
-                .thenApply(RequestResult::outcome);
+                .thenApply(FinishedRequest::outcome);
     }
 
     /// Commits a [SmallBatch]. `afterAbort` takes over if its one attempt is aborted.
@@ -265,7 +267,7 @@ public final class Transactions {
                         .forEach(each ->
                                 activities.add(
                                         new ShardActivity(answer.table(), answer.shard(), each)));
-            else if (answer.outcome() instanceof Outcome.Refused refused
+            else if (answer.outcome() instanceof Refusal refused
                     && refused.code() == ErrorCode.INCOMPATIBLE_VERSION)
                 throw CapstanException.of(refused);
             else if (!answer.isDenied()) silent.add(answer.shard());
@@ -348,11 +350,7 @@ public final class Transactions {
             TableEntry table = tables.get(shard.table());
             if (table != null)
                 answers.add(
-                        client.submit(
-                                        table.id(),
-                                        shard.shard(),
-                                        Consistency.LINEARIZABLE,
-                                        operation)
+                        client.send(table.id(), shard.shard(), Consistency.LINEARIZABLE, operation)
                                 .thenApply(
                                         result -> new ShardAnswer(table, shard, result.outcome())));
         }
@@ -367,5 +365,13 @@ public final class Transactions {
         return new FeatureCheck(client, Feature.STRICTER_COMMITS)
                 .ifActive(() -> hasStricterCommits = true)
                 .thenCompose(unused -> commit.apply(hasStricterCommits));
+    }
+
+    /// @deprecated use [#sendOnce]
+    @Deprecated
+    @Internal
+    public CompletionStage<Outcome> readOnce(
+            TableId table, TransactionQuery.Read read, Duration deadline) {
+        return sendOnce(table, read, deadline).thenApply(NodeOutcome::toPublic);
     }
 }

@@ -1,5 +1,8 @@
 package io.capstan.client.saga;
 
+import io.capstan.core.Internal;
+import io.capstan.core.field.Field;
+import io.capstan.core.field.Fields;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -12,6 +15,8 @@ public final class InvalidSagaException extends IllegalArgumentException {
     private static final Duration LONGEST_TIME = Duration.ofDays(365);
 
     private final @Nullable String step;
+
+    private transient Fields place = Fields.NONE;
 
     public InvalidSagaException(String message) {
         super(message);
@@ -26,6 +31,17 @@ public final class InvalidSagaException extends IllegalArgumentException {
     /// The name of the step that is wrong, if it is known.
     public Optional<String> step() {
         return Optional.ofNullable(step);
+    }
+
+    /// Where in the step it is, in the fields of a refusal.
+    @Internal
+    public Fields place() {
+        return place;
+    }
+
+    <T> InvalidSagaException with(Field<T> field, T value) {
+        place = place.with(field, value);
+        return this;
     }
 
     static void unless(boolean holds, String message) {

@@ -1,5 +1,6 @@
 package io.capstan.client.saga;
 
+import io.capstan.core.Internal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -57,5 +58,21 @@ public record SagaStatus(
                                         step.nextAttempt()))
                         .toList(),
                 List.of());
+    }
+
+    @Internal
+    public SagaStatus withId(String other) {
+        return new SagaStatus(
+                other,
+                name,
+                owner,
+                state,
+                needsDecision,
+                detail,
+                node,
+                started,
+                updated,
+                steps,
+                timeline);
     }
 }

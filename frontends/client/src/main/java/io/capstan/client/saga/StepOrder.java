@@ -1,6 +1,7 @@
 package io.capstan.client.saga;
 
 import io.capstan.core.Internal;
+import io.capstan.core.request.Refusal;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -76,11 +77,12 @@ public final class StepOrder {
             checkReferences(i, step.compensation().get(), true);
             if (irreversible.get(i))
                 throw new InvalidSagaException(
-                        step.name(),
-                        "its compensation could never run, because nothing is undone from the"
-                                + " pivot "
-                                + names.get(pivot)
-                                + " on; remove it, or put the step before the pivot");
+                                step.name(),
+                                "its compensation could never run, because nothing is undone from the"
+                                        + " pivot "
+                                        + names.get(pivot)
+                                        + " on; remove it, or put the step before the pivot")
+                        .with(Refusal.IN_COMPENSATION, true);
         }
     }
 
@@ -91,7 +93,9 @@ public final class StepOrder {
             if (other == step ? hasOwnResult : other >= 0 && declared.get(step).get(other))
                 continue;
             throw new InvalidSagaException(
-                    names.get(step), reference + " names no step that is done before this one");
+                            names.get(step),
+                            reference + " names no step that is done before this one")
+                    .with(Refusal.SAGA_REFERENCE, reference.toString());
         }
     }
 }

@@ -6,9 +6,9 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
-import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
@@ -142,7 +142,7 @@ final class CommitSender {
                 <= MAX_VOTED_ROWS;
     }
 
-    private Promise<Optional<HybridTime>> answered(Outcome outcome) {
+    private Promise<Optional<HybridTime>> answered(NodeOutcome outcome) {
         if (!(outcome instanceof Outcome.Done done)) throw failure(outcome);
         if (done.result() instanceof TransactionResult.Aborted aborted)
             return prepareNextAttempt(aborted).map(unused -> Optional.empty());
@@ -167,7 +167,7 @@ final class CommitSender {
             if (!shards.contains(each.shard())) shards.add(each.shard());
     }
 
-    private TransactionFailure failure(Outcome outcome) {
+    private TransactionFailure failure(NodeOutcome outcome) {
         if (!(outcome instanceof Outcome.Unknown unknown)) return new TransactionFailure(outcome);
         if (!isLastPart() || !buffer.writesOrLocks())
             return new TransactionFailure(
@@ -198,7 +198,7 @@ final class CommitSender {
         if (!isLocked && (aborted.code().retry() != ErrorCode.Retry.SAFE || now >= giveUpNanos))
             throw new TransactionFailure(aborted.asRefusal());
         // Overload is for the program to wait out: the session's budget does not cover attempts.
-        if (Refusal.of(aborted.asRefusal()).retryAfter().isPresent())
+        if (aborted.asRefusal().retryAfter().isPresent())
             throw new TransactionFailure(aborted.asRefusal());
         requests.startNextAttempt();
         shards.clear();

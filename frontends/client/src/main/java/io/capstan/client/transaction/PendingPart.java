@@ -2,7 +2,8 @@ package io.capstan.client.transaction;
 
 import io.capstan.client.Promise;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult.PartRead;
 import io.capstan.core.shard.KeyRange;
@@ -18,7 +19,7 @@ public final class PendingPart {
     private final TableBuffer table;
     private final RowsToRead.Part part;
     private final HybridTime time;
-    private final Promise<Outcome> answer;
+    private final Promise<NodeOutcome> answer;
 
     private PendingPart(
             TransactionRequests requests,
@@ -66,8 +67,8 @@ public final class PendingPart {
                                 : accept((PartRead) reads.done(outcome).result())));
     }
 
-    private static boolean isTooEarly(Outcome outcome) {
-        return outcome instanceof Outcome.Refused refused
+    private static boolean isTooEarly(NodeOutcome outcome) {
+        return outcome instanceof Refusal refused
                 && refused.code() == ErrorCode.INCOMPATIBLE_VERSION;
     }
 

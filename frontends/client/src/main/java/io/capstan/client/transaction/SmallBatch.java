@@ -7,6 +7,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.RequestLimits;
@@ -77,7 +78,7 @@ public final class SmallBatch {
 
     /// The commit timestamp; empty after a recorded abort, which allows a transaction to send the
     /// writes again. Throws a [TransactionFailure] for any other outcome.
-    public static Optional<HybridTime> commitTime(TransactionId id, Outcome outcome) {
+    public static Optional<HybridTime> commitTime(TransactionId id, NodeOutcome outcome) {
         if (outcome instanceof Outcome.Unknown unknown)
             throw CommitSender.unknownCommit(id, unknown);
         if (!(outcome instanceof Outcome.Done done)) throw new TransactionFailure(outcome);

@@ -7,6 +7,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Result;
@@ -173,7 +174,7 @@ final class StagingSender {
         return Nothing.NOTHING;
     }
 
-    private HybridTime committed(Outcome outcome) {
+    private HybridTime committed(NodeOutcome outcome) {
         if (outcome instanceof Outcome.Unknown unknown)
             throw CommitSender.unknownCommit(requests.attempt().transaction(), unknown);
         if (!(outcome instanceof Outcome.Done done)) throw new TransactionFailure(outcome);

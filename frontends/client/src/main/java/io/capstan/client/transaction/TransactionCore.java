@@ -8,8 +8,8 @@ import io.capstan.core.Invariant;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadExtra;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.KeyRange;
@@ -646,7 +646,7 @@ public final class TransactionCore {
     /// Ends the transaction if it cannot go on after this failure.
     private TransactionFailure failed(TransactionFailure failure) {
         boolean isTooLarge =
-                failure.outcome() instanceof Outcome.Refused refused
+                failure.outcome() instanceof Refusal refused
                         && refused.code() == ErrorCode.TRANSACTION_TOO_LARGE;
         if (committing
                 || isTooLarge

@@ -2,26 +2,19 @@ package io.capstan.client.transaction;
 
 import io.capstan.client.RequestFailure;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Refusal;
 
 /// Why a step of a transaction did not succeed: a refusal, or the unknown outcome of a commit.
 public final class TransactionFailure extends RequestFailure {
     private static final long serialVersionUID = 1L;
 
-    private final Refusal.Reason reason;
-
-    private TransactionFailure(Outcome outcome, Refusal.Reason reason) {
+    TransactionFailure(NodeOutcome outcome) {
         super(outcome);
-        this.reason = reason;
-    }
-
-    TransactionFailure(Outcome outcome) {
-        this(outcome, Refusal.Reason.NONE);
     }
 
     TransactionFailure(ErrorCode code, String message) {
-        this(new Outcome.Refused(code, message));
+        this(new Refusal(code, message));
     }
 
     /// The statement must begin again, and its transaction can go on. See [SnapshotFreshness].
@@ -29,12 +22,8 @@ public final class TransactionFailure extends RequestFailure {
         String why =
                 "the snapshot may lack an earlier commit, and rows that it has read have changed since";
         return new TransactionFailure(
-                new Outcome.Refused(ErrorCode.LEVEL_UNPROVEN, why), Refusal.Reason.STALE_SNAPSHOT);
-    }
-
-    /// `NONE` unless the client itself has found the reason.
-    public Refusal.Reason ownReason() {
-        return reason;
+                new Refusal(ErrorCode.LEVEL_UNPROVEN, why)
+                        .because(Refusal.Reason.STALE_SNAPSHOT, ""));
     }
 
     /// Whether running the transaction again is safe and can succeed.

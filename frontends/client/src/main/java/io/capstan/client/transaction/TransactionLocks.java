@@ -5,6 +5,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadExtra;
 import io.capstan.core.request.Result;
@@ -94,7 +95,7 @@ final class TransactionLocks {
     }
 
     /// Locks and reads the target; the outcome is never a pending lock.
-    Promise<Outcome> lock(
+    Promise<NodeOutcome> lock(
             TableId table,
             RowsToRead target,
             ReadTime time,
@@ -104,7 +105,7 @@ final class TransactionLocks {
         return lock(table, target, time, mode, policy, snapshot, Optional.empty());
     }
 
-    Promise<Outcome> lock(
+    Promise<NodeOutcome> lock(
             TableId table,
             RowsToRead target,
             ReadTime time,
@@ -131,7 +132,7 @@ final class TransactionLocks {
                         .then(outcome -> answered(table, outcome)));
     }
 
-    private Promise<Optional<Outcome>> answered(TableId table, Outcome outcome) {
+    private Promise<Optional<NodeOutcome>> answered(TableId table, NodeOutcome outcome) {
         Result result = outcome instanceof Outcome.Done done ? done.result() : null;
         if (result instanceof TransactionResult.LockPending pending) {
             pending.shards().forEach(shard -> lockedIn(table, shard));

@@ -1,7 +1,7 @@
 package io.capstan.client.transaction;
 
 import io.capstan.client.ClientRequest;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -12,7 +12,7 @@ public interface TransactionPort {
     /// The longest that one request may take.
     Duration requestDeadline();
 
-    void submit(ClientRequest request, Consumer<Outcome> then);
+    void submit(ClientRequest request, Consumer<NodeOutcome> then);
 
     void schedule(Duration delay, Runnable task);
 }

@@ -8,6 +8,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadExtra;
 import io.capstan.core.request.Row;
@@ -560,7 +561,7 @@ final class TransactionReads {
                                 && !read.changed());
     }
 
-    Outcome.Done done(Outcome outcome) {
+    Outcome.Done done(NodeOutcome outcome) {
         if (outcome instanceof Outcome.Done done) {
             latestRead = HybridTime.max(latestRead, done.stamp());
             return done;

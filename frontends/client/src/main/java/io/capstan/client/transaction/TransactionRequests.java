@@ -9,8 +9,8 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
@@ -124,7 +124,7 @@ final class TransactionRequests {
                         + "; nothing was written. Use a longer deadline");
     }
 
-    Promise<Outcome> read(TableId table, TransactionQuery.Read read) {
+    Promise<NodeOutcome> read(TableId table, TransactionQuery.Read read) {
         return send(
                 table,
                 options.staleness().isZero()
@@ -133,23 +133,23 @@ final class TransactionRequests {
                 read);
     }
 
-    Promise<Outcome> findFreshTime(List<String> tables) {
+    Promise<NodeOutcome> findFreshTime(List<String> tables) {
         return send(NO_TABLE, Consistency.LINEARIZABLE, new TransactionQuery.FindFreshTime(tables));
     }
 
-    Promise<Outcome> commit(CommitRequest commit) {
+    Promise<NodeOutcome> commit(CommitRequest commit) {
         return send(
                 commit.tables().isEmpty() ? NO_TABLE : commit.tables().getFirst().table(),
                 Consistency.LINEARIZABLE,
                 commit);
     }
 
-    private Promise<Outcome> send(TableId table, Consistency level, Operation operation) {
+    private Promise<NodeOutcome> send(TableId table, Consistency level, Operation operation) {
         if (leastAge.isPositive() && leastAge.compareTo(age()) > 0)
             return pause(leastAge.minus(age())).then(unused -> send(table, level, operation));
         Duration remaining = remaining();
         if (remaining.compareTo(LEAST_TIME) < 0) throw expired();
-        Promise<Outcome> result = new Promise<>();
+        Promise<NodeOutcome> result = new Promise<>();
         port.submit(
                 new ClientRequest(
                                 table,

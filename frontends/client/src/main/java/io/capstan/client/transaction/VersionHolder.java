@@ -10,9 +10,11 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
@@ -133,8 +135,8 @@ public final class VersionHolder {
     }
 
     /// The user lacks a grant, or the node is too old to know holds.
-    private static boolean isFinal(Outcome outcome) {
-        return outcome instanceof Outcome.Refused refused
+    private static boolean isFinal(NodeOutcome outcome) {
+        return outcome instanceof Refusal refused
                 && (refused.code() == ErrorCode.PERMISSION_DENIED
                         || refused.code() == ErrorCode.SYSTEM_TABLE);
     }
@@ -167,7 +169,7 @@ public final class VersionHolder {
         return key;
     }
 
-    private void submit(Operation operation, Consumer<Outcome> then) {
+    private void submit(Operation operation, Consumer<NodeOutcome> then) {
         port.submit(
                 new ClientRequest(
                         TableId.SYSTEM,

@@ -17,6 +17,7 @@ import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.FeedPage;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FeedSpan;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
@@ -54,7 +55,7 @@ class FeedReaderTest implements TransactionPort {
     }
 
     @Override
-    public void submit(ClientRequest request, Consumer<Outcome> then) {
+    public void submit(ClientRequest request, Consumer<NodeOutcome> then) {
         FeedSpan span = ((FeedPoll) request.ask()).spans().getFirst();
         HybridTime time = span.time().next();
         var page =

@@ -2,12 +2,13 @@ package io.capstan.client.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,17 +28,17 @@ class ClientCloseTest {
     void everyRequestThatRacesTheCloseCompletes() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             for (int i = 0; i < CLIENTS; i++) {
-                List<CompletableFuture<RequestResult>> results = race(silent.getLocalPort());
-                for (CompletableFuture<RequestResult> result : results)
+                List<CompletableFuture<FinishedRequest>> results = race(silent.getLocalPort());
+                for (CompletableFuture<FinishedRequest> result : results)
                     assertThat(result.get(20, TimeUnit.SECONDS).outcome())
                             .isNotInstanceOf(Outcome.Done.class);
             }
         }
     }
 
-    private static List<CompletableFuture<RequestResult>> race(int port) throws Exception {
+    private static List<CompletableFuture<FinishedRequest>> race(int port) throws Exception {
         CapstanClient client = CapstanClient.builder().contact("127.0.0.1:" + port).build();
-        List<CompletableFuture<RequestResult>> results = new ArrayList<>();
+        List<CompletableFuture<FinishedRequest>> results = new ArrayList<>();
         CountDownLatch begun = new CountDownLatch(REQUESTS / 4);
         Thread submitting =
                 Thread.ofPlatform()
@@ -54,9 +55,9 @@ class ClientCloseTest {
         return results;
     }
 
-    private static CompletableFuture<RequestResult> submit(CapstanClient client, int number) {
+    private static CompletableFuture<FinishedRequest> submit(CapstanClient client, int number) {
         Bytes key = Bytes.ofLong(number);
-        return client.submit(new TableId(7), Consistency.EVENTUAL, Requests.put(key, key))
+        return client.send(new TableId(7), Consistency.EVENTUAL, Requests.put(key, key))
                 .toCompletableFuture();
     }
 
@@ -66,9 +67,9 @@ class ClientCloseTest {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CapstanClient client =
                     CapstanClient.builder().contact("127.0.0.1:" + silent.getLocalPort()).build();
-            CompletableFuture<RequestResult> result = submit(client, 1);
+            CompletableFuture<FinishedRequest> result = submit(client, 1);
             client.close();
-            assertThat(result.join().outcome()).isInstanceOf(Outcome.Refused.class);
+            assertThat(result.join().outcome()).isInstanceOf(Refusal.class);
         }
     }
 }

@@ -18,6 +18,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
@@ -38,7 +39,7 @@ class TransactionDefectTest {
     private final RuntimeException defect = new IllegalStateException("a defect");
 
     private final class BreakingPort implements TransactionPort {
-        final ArrayDeque<Consumer<Outcome>> waiting = new ArrayDeque<>();
+        final ArrayDeque<Consumer<NodeOutcome>> waiting = new ArrayDeque<>();
 
         @Override
         public long monotonicNanos() {
@@ -51,7 +52,7 @@ class TransactionDefectTest {
         }
 
         @Override
-        public void submit(ClientRequest request, Consumer<Outcome> then) {
+        public void submit(ClientRequest request, Consumer<NodeOutcome> then) {
 
             waiting.add(then);
         }

@@ -8,7 +8,8 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -67,8 +68,8 @@ class UnreachableNodeTest {
         String address = "127.0.0.1:" + port;
         try (CapstanClient client =
                 CapstanClient.builder().contact(address).deadline(deadline).build()) {
-            Outcome outcome =
-                    client.submit(
+            NodeOutcome outcome =
+                    client.send(
                                     new TableId(7),
                                     Consistency.LINEARIZABLE,
                                     Requests.put(Bytes.utf8("k"), Bytes.utf8("v")))
@@ -77,7 +78,7 @@ class UnreachableNodeTest {
                             .outcome();
             assertThat(outcome)
                     .isInstanceOfSatisfying(
-                            Outcome.Refused.class,
+                            Refusal.class,
                             refused -> {
                                 assertThat(refused.code()).isEqualTo(ErrorCode.NO_ANSWER);
                                 assertThat(refused.message()).contains("nothing was", address);

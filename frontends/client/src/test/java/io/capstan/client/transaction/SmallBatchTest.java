@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
@@ -30,7 +31,7 @@ class SmallBatchTest {
     @Test
     void onlyARecordedAbortAllowsASecondAttempt() {
         var aborted = new TransactionResult.Aborted(ErrorCode.ROW_LOCKED, "locked");
-        Outcome recorded =
+        NodeOutcome recorded =
                 new Outcome.Done(
                         aborted,
                         ShardId.SYSTEM,

@@ -6,7 +6,9 @@ import io.capstan.client.ClientRequest;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +25,7 @@ class VersionHolderTest implements TransactionPort {
     private final VersionHolder holder =
             new VersionHolder(this, () -> 1, this::now, List.of(), Duration.ofSeconds(25));
     private final SnapshotInUse reader = new SnapshotInUse();
-    private Outcome answer = new Outcome.Refused(ErrorCode.PERMISSION_DENIED, "");
+    private NodeOutcome answer = new Refusal(ErrorCode.PERMISSION_DENIED, "");
     private @Nullable Runnable timer;
     private long elapsedMillis;
 
@@ -79,7 +81,7 @@ class VersionHolderTest implements TransactionPort {
     }
 
     @Override
-    public void submit(ClientRequest request, Consumer<Outcome> then) {
+    public void submit(ClientRequest request, Consumer<NodeOutcome> then) {
         writes.addAll(((Command) request.ask()).writes());
         then.accept(answer);
     }

@@ -11,7 +11,9 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.cql.ddl.SchemaChange;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
@@ -253,10 +255,10 @@ public final class SchemaWriter {
                         });
     }
 
-    private static CqlException notWritten(Outcome outcome) {
+    private static CqlException notWritten(NodeOutcome outcome) {
 
         String reason =
-                outcome instanceof Outcome.Refused refused
+                outcome instanceof Refusal refused
                         ? refused.message()
                         : "its table does not answer";
         return new CqlException(

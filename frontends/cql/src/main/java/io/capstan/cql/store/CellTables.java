@@ -9,14 +9,15 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.locality.Placement;
-import io.capstan.core.policy.AlterRules;
-import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.policy.QuorumRules;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Member;
+import io.capstan.cql.compat.UndeclaredReplicas;
 import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.serving.cluster.ClusterView;
 import java.util.ArrayList;
@@ -25,12 +26,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Creates, alters and drops the tables of the cluster that hold CQL's rows, and the table with the
 /// registers of each.
-record CellTables(TableRequests requests) {
+public record CellTables(TableRequests requests) {
     /// A table has a shard for each node, within these bounds. They cannot split later.
     private static final int MIN_SHARDS = 3;
 
@@ -106,15 +106,9 @@ record CellTables(TableRequests requests) {
         options.put("shards", Integer.toString(Math.clamp(named.size(), MIN_SHARDS, MAX_SHARDS)));
         if (view().allows(Feature.DECLARED_REPLICAS))
             options.put(DeclaredReplicas.OPTION, declared.optionValue());
-        else if (!applied.byRegion().isEmpty()
-                && named.stream().noneMatch(node -> node.region().isEmpty()))
-            options.put(
-                    Placement.PLACES,
-                    named.stream()
-                            .map(node -> "region=" + node.region())
-                            .distinct()
-                            .sorted()
-                            .collect(Collectors.joining(",")));
+        else if (!applied.byRegion().isEmpty())
+            UndeclaredReplicas.places(named)
+                    .ifPresent(places -> options.put(Placement.PLACES, places));
         return options;
     }
 
@@ -130,32 +124,10 @@ record CellTables(TableRequests requests) {
         return administer(
                 view().allows(Feature.DECLARED_REPLICAS)
                         ? List.of(place(table, DeclaredReplicas.OPTION, declared.optionValue()))
-                        : stepsWithoutDeclaration(table, spread(declared)));
+                        : UndeclaredReplicas.stepsToFit(table, spread(declared)));
     }
 
-    /// Until an upgrade is finished, a table is fitted to the nodes of this moment. Fewer replicas
-    /// must fit the new places before those are set, and more need the places first.
-    private List<AdminOperation.ClusterAdminOperation> stepsWithoutDeclaration(
-            TableEntry table, SortedMap<String, String> wanted) {
-        String replicas = wanted.getOrDefault("replicas", "1");
-        List<AdminOperation.ClusterAdminOperation> steps =
-                new ArrayList<>(
-                        List.of(
-                                place(
-                                        table,
-                                        Placement.PLACES,
-                                        wanted.getOrDefault(Placement.PLACES, "none"))));
-        int growth = Integer.parseInt(replicas) - table.policy().replicas();
-        if (growth != 0
-                && AlterRules.apply(table.policy(), Collections.singletonMap("replicas", replicas))
-                        instanceof PolicyCheck.Accepted accepted)
-            steps.add(
-                    growth > 0 ? 1 : 0,
-                    new AdminOperation.AlterTable(table.name(), table.policy(), accepted.policy()));
-        return steps;
-    }
-
-    private static AdminOperation.ClusterAdminOperation place(
+    public static AdminOperation.ClusterAdminOperation place(
             TableEntry table, String option, String value) {
         return new AdminOperation.PlaceTable(
                 table.name(), new TreeMap<>(Collections.singletonMap(option, value)));
@@ -231,8 +203,8 @@ record CellTables(TableRequests requests) {
                                         : StoreFailure.of(failure(why.outcome())));
     }
 
-    private static StoreOutcome failure(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Refused(ErrorCode code, String message)))
+    private static StoreOutcome failure(NodeOutcome outcome) {
+        if (!(outcome instanceof Refusal(ErrorCode code, String message, var _)))
             return new StoreOutcome.Timeout(
                     Level.QUORUM,
                     0,

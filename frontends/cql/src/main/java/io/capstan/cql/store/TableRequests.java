@@ -9,9 +9,11 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.serving.GatewayNode;
@@ -97,11 +99,11 @@ record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas, i
     }
 
     private StoreOutcome failure(
-            TableEntry table, Bytes key, Level level, StoreOutcome.Step step, Outcome outcome) {
+            TableEntry table, Bytes key, Level level, StoreOutcome.Step step, NodeOutcome outcome) {
         int required = replicas.required(table, key, level);
         int answered =
                 Math.clamp(replicas.alive(table, key, level).size(), 0, Math.max(0, required - 1));
-        if (!(outcome instanceof Outcome.Refused(ErrorCode code, String message)))
+        if (!(outcome instanceof Refusal(ErrorCode code, String message, var _)))
             return new StoreOutcome.Timeout(
                     level,
                     answered,

@@ -11,6 +11,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
@@ -130,7 +131,8 @@ final class Stores {
                         new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 1000, Bytes.EMPTY),
                         TraceContext.NONE,
                         Duration.ofSeconds(5));
-        Outcome outcome = cluster.await(RequestFailure.outcomeOf(node.cluster().submit(request)));
+        NodeOutcome outcome =
+                cluster.await(RequestFailure.outcomeOf(node.cluster().submit(request)));
         return TableRequests.rowsOf((Outcome.Done) outcome).rows();
     }
 

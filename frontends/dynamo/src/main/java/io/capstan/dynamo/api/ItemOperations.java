@@ -3,7 +3,7 @@ package io.capstan.dynamo.api;
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
-import io.capstan.dynamo.expression.Operand;
+import io.capstan.dynamo.compat.ReleasedWriteErrors;
 import io.capstan.dynamo.expression.PathTree;
 import io.capstan.dynamo.expression.Update;
 import io.capstan.dynamo.program.ItemWrite;
@@ -103,7 +103,7 @@ final class ItemOperations {
             case WriteResult.Invalid(String message) ->
                     throw ApiException.validation(
                             input.has("AttributeUpdates")
-                                            && message.equals(Operand.incorrectType().text())
+                                            && ReleasedWriteErrors.isTypeMismatch(message)
                                     ? "Type mismatch for attribute to update"
                                     : message);
             case WriteResult.ConditionFailed failed -> {

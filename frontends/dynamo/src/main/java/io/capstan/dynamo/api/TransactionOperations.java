@@ -33,9 +33,6 @@ final class TransactionOperations {
 
     private static final List<String> KINDS = List.of("Put", "Update", "Delete", "ConditionCheck");
 
-    private static final List<String> SCHEMA_FAULTS =
-            List.of("Type mismatch for", "Missing the key", "does not match the schema");
-
     /// One action. Its write may depend on the table's key. `reason` gives the cancellation reason
     /// for a result that is not applied.
     record Action(
@@ -170,7 +167,7 @@ final class TransactionOperations {
                                 table, write.checkedRowKey(table.rules()), write));
                 reasons.add(none());
             } catch (ApiException e) {
-                if (SCHEMA_FAULTS.stream().noneMatch(e.text()::contains)) throw e;
+                if (!e.isSchemaFault()) throw e;
                 reasons.add(reason("ValidationError", e.text()));
             }
         }

@@ -4,7 +4,7 @@ import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.dynamo.program.RulePrograms;
 import io.capstan.dynamo.table.IndexRebuild;
@@ -73,7 +73,7 @@ public final class Catalog extends DefinitionStore<TableDefinition, Table> {
     }
 
     @Override
-    protected RuntimeException error(Outcome outcome) {
+    protected RuntimeException error(NodeOutcome outcome) {
         return Storage.error(outcome);
     }
 

@@ -12,9 +12,11 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.trace.TraceContext;
@@ -137,13 +139,13 @@ public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
                 ErrorType.SERVICE_UNAVAILABLE, "The request had no effect: " + reason);
     }
 
-    public static ApiException error(Outcome outcome) {
+    public static ApiException error(NodeOutcome outcome) {
         return switch (outcome) {
             case Outcome.Unknown(String reason) ->
                     new ApiException(
                             ErrorType.INTERNAL,
                             "The request may or may not take effect: " + reason);
-            case Outcome.Refused refused ->
+            case Refusal refused ->
                     refusal(refused.code(), refused.code() + ": " + refused.message());
             case Outcome.Redirected _ -> unavailable("the shard has no leader");
             case Outcome.Done _ -> throw new IllegalArgumentException("no failure: " + outcome);

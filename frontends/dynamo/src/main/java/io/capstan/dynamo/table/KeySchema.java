@@ -40,15 +40,17 @@ public record KeySchema(List<Attribute> partition, List<Attribute> sort) {
             Value value = item.get(attribute.name());
             if (value == null)
                 throw ApiException.invalidParameter(
-                        "Missing the key " + attribute.name() + " in the item");
+                                "Missing the key " + attribute.name() + " in the item")
+                        .asSchemaFault();
             if (value.type() != attribute.type())
                 throw ApiException.invalidParameter(
-                        "Type mismatch for key "
-                                + attribute.name()
-                                + " expected: "
-                                + attribute.type()
-                                + " actual: "
-                                + value.type());
+                                "Type mismatch for key "
+                                        + attribute.name()
+                                        + " expected: "
+                                        + attribute.type()
+                                        + " actual: "
+                                        + value.type())
+                        .asSchemaFault();
         }
         checkSizes(item);
         return item.only(names());
@@ -57,7 +59,8 @@ public record KeySchema(List<Attribute> partition, List<Attribute> sort) {
     /// Refuses anything but exactly a key.
     public Item checked(Item key) {
         if (key.attributes().size() != partition.size() + sort.size() || !hasTypes(key))
-            throw ApiException.validation("The provided key element does not match the schema");
+            throw ApiException.validation("The provided key element does not match the schema")
+                    .asSchemaFault();
         checkSizes(key);
         return key;
     }

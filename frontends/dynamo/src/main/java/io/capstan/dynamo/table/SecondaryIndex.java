@@ -64,14 +64,15 @@ public record SecondaryIndex(
                 throw ApiException.validation(attempt + "to unsupported type");
             if (value.type() != attribute.type())
                 throw ApiException.invalidParameter(
-                        "Type mismatch for Index Key "
-                                + attribute.name()
-                                + " Expected: "
-                                + attribute.type()
-                                + " Actual: "
-                                + value.type()
-                                + " IndexName: "
-                                + name);
+                                "Type mismatch for Index Key "
+                                        + attribute.name()
+                                        + " Expected: "
+                                        + attribute.type()
+                                        + " Actual: "
+                                        + value.type()
+                                        + " IndexName: "
+                                        + name)
+                        .asSchemaFault();
             if (value.size() == 0) throw empty(attribute, value, isUpdate);
             boolean isOfPartition = key.partition().contains(attribute);
             int size = KeySchema.size(isOfPartition ? key.partition() : key.sort(), item);

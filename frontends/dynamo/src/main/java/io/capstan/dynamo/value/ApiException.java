@@ -12,6 +12,7 @@ public final class ApiException extends RuntimeException {
     private final String text;
     private final transient Json.Obj details = new Json.Obj();
     private boolean hasInvalidAction;
+    private boolean isSchemaFault;
 
     public ApiException(ErrorType type, String text) {
         super(text, null, false, false);
@@ -35,6 +36,16 @@ public final class ApiException extends RuntimeException {
     /// Refuses a feature of DynamoDB that Capstan does not have.
     public static ApiException unsupported(String feature) {
         return validation(feature + " is not supported by Capstan");
+    }
+
+    /// Says that a key is missing or has the wrong type.
+    public ApiException asSchemaFault() {
+        isSchemaFault = true;
+        return this;
+    }
+
+    public boolean isSchemaFault() {
+        return isSchemaFault;
     }
 
     public ErrorType type() {

@@ -11,7 +11,9 @@ import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.RoleNames;
 import io.capstan.core.access.Roles;
+import io.capstan.core.compat.ReleasedRoles;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.wire.RoleCodec;
@@ -148,7 +150,11 @@ final class OwnAccounts implements Accounts {
                 Requests.compareAndSet(
                         KEY,
                         row.map(Row::value),
-                        (isLocked ? LOCKED : OPEN).concat(RoleCodec.encodeAll(changed)));
+                        (isLocked ? LOCKED : OPEN)
+                                .concat(
+                                        ReleasedRoles.toStore(
+                                                changed,
+                                                node.view().allows(Feature.TAGGED_FIELDS))));
         return table.submit(Consistency.LINEARIZABLE, write)
                 .then(result -> refresh(call).map(_ -> result instanceof Result.Written));
     }

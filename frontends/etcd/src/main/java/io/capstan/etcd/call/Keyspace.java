@@ -14,10 +14,12 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
@@ -329,8 +331,8 @@ public final class Keyspace {
 
     /// For an outcome that is not what was asked for. Whatever is no refusal is a timeout, which
     /// etcd's clients know to be uncertain.
-    public static Status statusOf(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Refused(ErrorCode code, String message)))
+    public static Status statusOf(NodeOutcome outcome) {
+        if (!(outcome instanceof Refusal(ErrorCode code, String message, var _)))
             return EtcdError.TIMEOUT.status();
         if (Cluster.lacksMemory(outcome)) return EtcdError.NO_MEMORY.status();
         Status unavailable = new Status(Status.UNAVAILABLE, "capstan: " + message);

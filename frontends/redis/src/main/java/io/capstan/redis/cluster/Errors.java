@@ -2,7 +2,9 @@ package io.capstan.redis.cluster;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.redis.resp.RedisError;
 import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.RespWriter;
@@ -17,9 +19,9 @@ public final class Errors {
     private Errors() {}
 
     /// For an outcome that brings no output. `mayHaveWritten`: the request was a command.
-    public static Reply.Failure of(Outcome outcome, boolean mayHaveWritten) {
+    public static Reply.Failure of(NodeOutcome outcome, boolean mayHaveWritten) {
         return switch (outcome) {
-            case Outcome.Refused(ErrorCode code, String message) -> refused(code, message);
+            case Refusal(ErrorCode code, String message, var _) -> refused(code, message);
             case Outcome.Unknown(String reason) ->
                     mayHaveWritten ? unknown(reason) : failure(TRY_AGAIN, reason);
             case Outcome.Done _ -> unknown("its reply was lost in a failover");

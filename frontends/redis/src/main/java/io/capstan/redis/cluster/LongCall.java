@@ -11,6 +11,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.WireWriter;
@@ -183,6 +184,6 @@ record LongCall(GatewayNode node, DatabaseTable table, TableId id, User user, Ba
     }
 
     private static RequestFailure refusal(ErrorCode code, String message) {
-        return new RequestFailure(new Outcome.Refused(code, message));
+        return new RequestFailure(new Refusal(code, message));
     }
 }

@@ -10,6 +10,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.redis.command.Call;
 import io.capstan.redis.command.Command;
@@ -251,7 +252,7 @@ public final class Submitter {
     }
 
     private boolean mayRunWithoutSpace(Waiting refused, RequestFailure failure) {
-        return failure.outcome() instanceof Outcome.Refused(ErrorCode code, _)
+        return failure.outcome() instanceof Refusal(ErrorCode code, _, _)
                 && code.category() == ErrorCategory.NO_SPACE
                 && table.hasLimits()
                 && !refused.isFull
@@ -262,7 +263,7 @@ public final class Submitter {
     }
 
     private static boolean mayConcernOneUnit(RequestFailure failure) {
-        return failure.outcome() instanceof Outcome.Refused(ErrorCode code, _)
+        return failure.outcome() instanceof Refusal(ErrorCode code, _, _)
                 && (code.category() == ErrorCategory.TOO_LARGE
                         || code.category() == ErrorCategory.NO_SPACE
                         || code == ErrorCode.MALFORMED);

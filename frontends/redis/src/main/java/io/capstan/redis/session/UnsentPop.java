@@ -48,7 +48,7 @@ final class UnsentPop {
                 };
         if (inverse.isEmpty()) return false;
         Reply decoded = ReplyReader.decode(reply);
-        if (decoded instanceof Reply.Failure(String why) && why.startsWith(Errors.UNKNOWN))
+        if (decoded instanceof Reply.Failure(String why) && Errors.has(reply, Errors.UNKNOWN))
             client.shared
                     .node
                     .loop()

@@ -13,7 +13,7 @@ import io.capstan.saga.engine.port.SagaPorts;
 import io.capstan.saga.engine.rules.Takeover;
 import io.capstan.saga.store.RunnerRows;
 import io.capstan.saga.store.SagaId;
-import io.capstan.saga.store.SagaPage;
+import io.capstan.saga.store.SagaListing;
 import io.capstan.saga.store.SagaPlan;
 import io.capstan.saga.store.SagaReader;
 import io.capstan.saga.store.SagaRecord;
@@ -243,8 +243,9 @@ public final class SagaEngine implements AutoCloseable {
                 .toList();
     }
 
-    /// `after` is empty, or [SagaPage#next] of the page before.
-    public SagaPage list(Optional<String> owner, boolean unfinishedOnly, Bytes after, int limit) {
+    /// `after` is empty, or [SagaListing#next] of the page before.
+    public SagaListing list(
+            Optional<String> owner, boolean unfinishedOnly, Bytes after, int limit) {
         return reader.list(owner, unfinishedOnly, after, limit);
     }
 

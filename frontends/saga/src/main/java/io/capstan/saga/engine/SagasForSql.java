@@ -12,7 +12,7 @@ import io.capstan.saga.file.MalformedFileException;
 import io.capstan.saga.file.SagaFile;
 import io.capstan.saga.json.JsonValues;
 import io.capstan.saga.store.SagaId;
-import io.capstan.saga.store.SagaPage;
+import io.capstan.saga.store.SagaListing;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -67,7 +67,7 @@ public record SagasForSql(SagaEngine engine) implements SqlSagas {
         Bytes next = Bytes.EMPTY;
         do {
             Bytes after = next;
-            SagaPage page = call(() -> engine.list(owner, false, after, Integer.MAX_VALUE));
+            SagaListing page = call(() -> engine.list(owner, false, after, Integer.MAX_VALUE));
             page.sagas().stream()
                     .filter(saga -> SagaId.parse(saga.id()).isVisibleIn(databaseId))
                     .forEach(saga -> each.accept(row(saga)));

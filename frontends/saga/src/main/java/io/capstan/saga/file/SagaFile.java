@@ -2,6 +2,7 @@ package io.capstan.saga.file;
 
 import io.capstan.client.saga.SagaDefinition;
 import io.capstan.client.saga.SagaValue;
+import io.capstan.core.request.Refusal;
 import io.capstan.saga.json.InvalidJsonException;
 import io.capstan.saga.json.JsonValues;
 import java.util.LinkedHashMap;
@@ -10,8 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The YAML file of a saga, as `docs/use/sagas.md` describes it. Its methods throw a
@@ -21,7 +20,6 @@ public final class SagaFile {
     public static final int MAX_BYTES = 1 << 20;
 
     private static final String DEFAULT_DATABASE = "capstan";
-    private static final Pattern STEP = Pattern.compile("step ([\\w-]+): ");
 
     private final SagaDefinition definition;
     private final List<Integer> linesWithIdLikeNumbers;
@@ -116,11 +114,11 @@ public final class SagaFile {
     }
 
     /// The line of the step that a refusal of the cluster is about, if it names one.
-    public Optional<Integer> lineOf(String refusal) {
-        Matcher step = STEP.matcher(refusal);
-        return step.find()
-                ? Optional.ofNullable(steps.get(step.group(1))).map(lines -> lines.lineOf(refusal))
-                : Optional.empty();
+    public Optional<Integer> lineOf(Refusal refusal) {
+        return refusal.fields()
+                .get(Refusal.SAGA_STEP)
+                .map(steps::get)
+                .map(lines -> lines.lineOf(refusal.fields()));
     }
 
     private List<ActionReader.Use> usesOfInputs() {

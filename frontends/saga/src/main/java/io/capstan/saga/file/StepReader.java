@@ -4,6 +4,8 @@ import io.capstan.client.saga.InvalidSagaException;
 import io.capstan.client.saga.RetryPolicy;
 import io.capstan.client.saga.SagaDefinition;
 import io.capstan.client.saga.SagaStep;
+import io.capstan.core.field.Fields;
+import io.capstan.core.request.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,12 +22,14 @@ final class StepReader {
     /// Where a step is in the file.
     record StepLines(int step, Optional<Integer> compensation, List<ActionReader.Use> uses) {
         /// The line that a refusal of the step is about.
-        int lineOf(String refusal) {
+        int lineOf(Fields place) {
             return uses.stream()
-                    .filter(use -> refusal.contains(use.reference().toString()))
+                    .filter(use ->
+                            place.get(Refusal.SAGA_REFERENCE)
+                                    .equals(Optional.of(use.reference().toString())))
                     .map(ActionReader.Use::line)
                     .findFirst()
-                    .or(() -> compensation.filter(_ -> refusal.contains("its compensation")))
+                    .or(() -> compensation.filter(_ -> place.has(Refusal.IN_COMPENSATION)))
                     .orElse(step);
         }
     }
@@ -93,7 +97,7 @@ final class StepReader {
             definition = definition.with(step);
         } catch (InvalidSagaException e) {
             String refusal = String.valueOf(e.getMessage());
-            throw new MalformedFileException(where.lineOf(refusal), refusal);
+            throw new MalformedFileException(where.lineOf(e.place()), refusal);
         }
         lines.put(step.name(), where);
         return step.name();

@@ -52,14 +52,15 @@ public final class SagaReader {
         });
     }
 
-    public SagaPage list(Optional<String> owner, boolean unfinishedOnly, Bytes after, int limit) {
-        if (!sagas.exists()) return new SagaPage(List.of(), Bytes.EMPTY);
+    public SagaListing list(
+            Optional<String> owner, boolean unfinishedOnly, Bytes after, int limit) {
+        if (!sagas.exists()) return new SagaListing(List.of(), Bytes.EMPTY);
         Bytes index = unfinishedOnly ? SagaKeys.OPEN : SagaKeys.STARTED;
         return sagas.call(table -> {
             List<String> ids = new ArrayList<>();
             Bytes next = scan(table, index, after, owner, Math.clamp(limit, 1, MAX_PAGE), ids);
             var reads = ids.stream().map(id -> read(table, id)).toList();
-            return new SagaPage(
+            return new SagaListing(
                     reads.stream()
                             .flatMap(read -> await(read).stream())
                             .filter(saga -> !unfinishedOnly || !saga.state().hasEnded())

@@ -9,6 +9,9 @@ import io.capstan.client.saga.SagaAction;
 import io.capstan.client.saga.SagaDefinition;
 import io.capstan.client.saga.SagaStep;
 import io.capstan.client.saga.SagaValue;
+import io.capstan.core.compat.RefusalWords;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Refusal;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -169,8 +172,19 @@ class SagaFileTest {
     @Test
     void aRefusalOfTheClusterGetsTheLineOfItsStep() {
         SagaFile file = parse(travel);
-        assertThat(file.lineOf("CAP-2003: step payment: no")).contains(lineOf("name: payment"));
-        assertThat(file.lineOf("CAP-2003: step trip: in its compensation: no"))
+        assertThat(
+                        file.lineOf(
+                                RefusalWords.withFields(
+                                        new Refusal(
+                                                ErrorCode.INVALID_SAGA,
+                                                "CAP-2003: step payment: no"))))
+                .contains(lineOf("name: payment"));
+        assertThat(
+                        file.lineOf(
+                                RefusalWords.withFields(
+                                        new Refusal(
+                                                ErrorCode.INVALID_SAGA,
+                                                "CAP-2003: step trip: in its compensation: no"))))
                 .contains(lineOf("compensate:"));
     }
 }

@@ -8,7 +8,8 @@ import io.capstan.core.access.Permissions;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.wire.RoleCodec;
 import io.capstan.serving.session.User;
 import java.util.List;
@@ -37,9 +38,10 @@ public record InsecureUsers() implements Users {
     }
 
     @Override
-    public Promise<Outcome> changeRoles(User user, RemoteClient client, List<RoleChange> changes) {
+    public Promise<NodeOutcome> changeRoles(
+            User user, RemoteClient client, List<RoleChange> changes) {
         return Promise.of(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.PERMISSION_DENIED,
                         "an insecure cluster has no users; start its nodes with --certs"));
     }

@@ -6,7 +6,7 @@ import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.serving.session.User;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public interface Users {
     Roles roles();
 
     /// Changes users and roles as `user`, who needs the right to. It is audited.
-    Promise<Outcome> changeRoles(User user, RemoteClient client, List<RoleChange> changes);
+    Promise<NodeOutcome> changeRoles(User user, RemoteClient client, List<RoleChange> changes);
 
     /// What to store for a password. It is computed off the loop, or fails with `NodeBusy`.
     Promise<PasswordVerifier> verifierOf(String password);

@@ -8,7 +8,7 @@ import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -16,9 +16,11 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.trace.TraceContext;
@@ -37,8 +39,8 @@ import java.util.function.Function;
 /// client an order waits for the first outcome.
 public interface Cluster {
     /// The refusal of a request that does not fit into the node's memory budget at present.
-    Outcome.Refused NO_MEMORY =
-            new Outcome.Refused(
+    Refusal NO_MEMORY =
+            new Refusal(
                     ErrorCode.OVERLOADED,
                     "the node has no memory for this request now; retry later, ask for less at once, or raise the setting memory_budget");
 
@@ -47,7 +49,7 @@ public interface Cluster {
 
     /// [#NO_MEMORY] never leaves its node, so it is known by its identity.
     @SuppressWarnings("ReferenceEquality")
-    static boolean lacksMemory(Outcome outcome) {
+    static boolean lacksMemory(NodeOutcome outcome) {
         return outcome == NO_MEMORY;
     }
 

@@ -17,7 +17,9 @@ import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation.ControlJob;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.secret.SecretUnavailable;
@@ -45,7 +47,7 @@ record JobCalls(JobNode node, StandingWork work, String user, JobCall call) {
     /// A page of the list ends with the job that reaches this size.
     private static final int PAGE_BYTES = 256 << 10;
 
-    Outcome outcome() {
+    NodeOutcome outcome() {
         try {
             switch (call.action()) {
                 case CREATE -> create();
@@ -63,7 +65,7 @@ record JobCalls(JobNode node, StandingWork work, String user, JobCall call) {
             }
             return done(List.of());
         } catch (MalformedDataException | SecretUnavailable invalid) {
-            return new Outcome.Refused(ErrorCode.MALFORMED, String.valueOf(invalid.getMessage()));
+            return new Refusal(ErrorCode.MALFORMED, String.valueOf(invalid.getMessage()));
         } catch (CapstanException failure) {
             return failure.toOutcome();
         }
@@ -228,7 +230,7 @@ record JobCalls(JobNode node, StandingWork work, String user, JobCall call) {
         return new Row(Bytes.utf8(call.kind()), value, HybridTime.ZERO);
     }
 
-    static Outcome done(List<Row> rows) {
+    static NodeOutcome done(List<Row> rows) {
         return new Outcome.Done(
                 new Result.Rows(rows, Bytes.EMPTY),
                 ShardId.SYSTEM,

@@ -7,10 +7,8 @@ import io.capstan.client.net.job.StandingWork;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
-import io.capstan.core.request.Row;
-import io.capstan.core.time.HybridTime;
-import io.capstan.core.wire.OutcomeCodec;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.node.control.JobLeases;
 import io.capstan.node.control.StandingLease;
 import io.capstan.node.control.job.LeasedKind;
@@ -132,24 +130,11 @@ public final class StandingJobService {
     }
 
     /// Carries out a request of this user, and waits for that.
-    public Outcome answer(String user, JobCall call) {
+    public NodeOutcome answer(String user, JobCall call) {
         StandingWork work = kinds.get(call.kind());
         return work == null
-                ? new Outcome.Refused(ErrorCode.MALFORMED, "this node has no jobs of that kind")
+                ? new Refusal(ErrorCode.MALFORMED, "this node has no jobs of that kind")
                 : new JobCalls(node, work, user, call).outcome();
-    }
-
-    /// The form in which an outcome travels; see `ClusterJobs.askAboutStandingJobs`.
-    public static Outcome toSend(Outcome outcome) {
-        return outcome instanceof Outcome.Refused refused
-                        && refused.code().retry() != ErrorCode.Retry.SAFE
-                ? JobCalls.done(
-                        List.of(
-                                new Row(
-                                        Bytes.EMPTY,
-                                        OutcomeCodec.INSTANCE.encode(outcome),
-                                        HybridTime.ZERO)))
-                : outcome;
     }
 
     /// No run saves afterwards.

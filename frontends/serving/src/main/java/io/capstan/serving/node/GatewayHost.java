@@ -7,7 +7,7 @@ import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.host.Host;
@@ -86,7 +86,7 @@ public final class GatewayHost {
     private Optional<String> refusal(Feature needed) {
         if (host.waitsFor().isPresent() || catalog.node(host.id()).isEmpty())
             return Optional.of("the node has not read the catalog yet; retry, or use another node");
-        return catalog.versionRefusal(needed, "this gateway").map(Outcome.Refused::message);
+        return catalog.versionRefusal(needed, "this gateway").map(Refusal::message);
     }
 
     /// Runs `then` once there is no [#refusal], and tells the other nodes these addresses.

@@ -11,7 +11,9 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitShortcuts;
 import io.capstan.core.transaction.TransactionId;
@@ -29,7 +31,7 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
         implements Cluster, TransactionPort {
 
     @Override
-    public void submit(ClientRequest request, Consumer<Outcome> then) {
+    public void submit(ClientRequest request, Consumer<NodeOutcome> then) {
         sessions.submit(request, requester, then);
     }
 
@@ -96,8 +98,7 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
         if (!TableCreation.isForeign(table))
             return administer(new AdminOperation.DropTableWithId(table.id(), table.name()));
         var refusal =
-                new Outcome.Refused(
-                        ErrorCode.UNKNOWN_TABLE, "the gateway has no table " + table.name());
+                new Refusal(ErrorCode.UNKNOWN_TABLE, "the gateway has no table " + table.name());
         return loop.pause(Duration.ZERO).then(_ -> Promise.failed(new RequestFailure(refusal)));
     }
 

@@ -2,8 +2,8 @@ package io.capstan.serving.node;
 
 import io.capstan.client.ClientOptions;
 import io.capstan.client.ClientRequest;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.PortSession;
-import io.capstan.client.RequestResult;
 import io.capstan.client.Requester;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.SessionToken;
@@ -12,8 +12,10 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
@@ -46,10 +48,10 @@ public final class SessionPool {
     /// A gateway decodes an answer, and encodes it for its client.
     private static final int ANSWER_COPIES = 3;
 
-    private record Callback(boolean isPlainRead, Consumer<Outcome> then) {}
+    private record Callback(boolean isPlainRead, Consumer<NodeOutcome> then) {}
 
     /// An outcome that waits for the end of the host's turn.
-    private record Answer(Outcome outcome, Consumer<Outcome> then, MemoryAccount account) {}
+    private record Answer(NodeOutcome outcome, Consumer<NodeOutcome> then, MemoryAccount account) {}
 
     private final NodeMemory memory;
     private final Runnable onShedding;
@@ -78,7 +80,7 @@ public final class SessionPool {
         this.self = self;
     }
 
-    public void submit(ClientRequest request, Requester requester, Consumer<Outcome> then) {
+    public void submit(ClientRequest request, Requester requester, Consumer<NodeOutcome> then) {
         sessionWithRoom().submit(request, requester, then);
     }
 
@@ -89,7 +91,7 @@ public final class SessionPool {
     }
 
     /// An answer is charged until its gateway gets it. A read without memory is refused instead.
-    private Answer charged(Outcome outcome, Callback callback) {
+    private Answer charged(NodeOutcome outcome, Callback callback) {
         MemoryAccount account = memory.openAccount();
         long bytes = outcome instanceof Outcome.Done done ? bytesOf(done.result()) : 0;
         if (bytes > FREE_ANSWER_BYTES && !account.tryTake(ANSWER_COPIES * bytes)) {
@@ -145,7 +147,7 @@ public final class SessionPool {
             session.share();
         }
 
-        void submit(ClientRequest request, Requester requester, Consumer<Outcome> then) {
+        void submit(ClientRequest request, Requester requester, Consumer<NodeOutcome> then) {
             if (newestWrite.seen().isAfter(session.session().token().seen()))
                 session.session().merge(newestWrite);
             callbacks.put(
@@ -157,16 +159,16 @@ public final class SessionPool {
         }
 
         /// Called in the host's turn, so the callbacks run after it.
-        private void answered(RequestId id, Outcome outcome) {
-            if (outcome instanceof Outcome.Refused refused
-                    && refused.code() == ErrorCode.OVERLOADED) onShedding.run();
+        private void answered(RequestId id, NodeOutcome outcome) {
+            if (outcome instanceof Refusal refused && refused.code() == ErrorCode.OVERLOADED)
+                onShedding.run();
             session.answered(id, outcome, loop.monotonicNanos());
             takeResults();
             drainSoon();
         }
 
         private void takeResults() {
-            for (RequestResult result : session.drainResults())
+            for (FinishedRequest result : session.drainResults())
                 answers.add(
                         charged(
                                 result.outcome(),

@@ -3,7 +3,7 @@ package io.capstan.serving.node;
 import io.capstan.client.Promise;
 import io.capstan.client.RequestFailure;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.Feature;
 import io.capstan.core.gateway.GatewayTraits;
@@ -17,6 +17,7 @@ import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.wire.WireReader;
@@ -68,7 +69,7 @@ record TableCreation(PortCluster cluster, String name, Map<String, String> optio
         return switch (PolicyOptions.draft(policy)) {
             case PolicyCheck.Refused refused ->
                     throw new RequestFailure(
-                            new Outcome.Refused(ErrorCode.IMPOSSIBLE_POLICY, refused.toString()));
+                            new Refusal(ErrorCode.IMPOSSIBLE_POLICY, refused.toString()));
             case PolicyCheck.Accepted accepted ->
                     cluster.administer(operation(accepted.policy(), placement, isShort))
                             .map(TableCreation::entryIn);
@@ -89,7 +90,7 @@ record TableCreation(PortCluster cluster, String name, Map<String, String> optio
     private Promise<TableEntry> awaitCatalog(TableEntry table) {
         if (isForeign(table))
             throw new RequestFailure(
-                    new Outcome.Refused(
+                    new Refusal(
                             ErrorCode.IMPOSSIBLE_POLICY,
                             "the gateway needs the name "
                                     + name

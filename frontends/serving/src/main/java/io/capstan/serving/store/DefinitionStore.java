@@ -9,8 +9,10 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.serving.GatewayNode;
@@ -69,7 +71,7 @@ public abstract class DefinitionStore<D extends Definition<D>, T> {
     protected abstract Promise<?> retire(T table);
 
     /// The protocol's error, with which the promises of this store fail.
-    protected abstract RuntimeException error(Outcome outcome);
+    protected abstract RuntimeException error(NodeOutcome outcome);
 
     /// Whether a creation would meet this error again. It is then undone.
     protected abstract boolean isLasting(RuntimeException error);
@@ -274,6 +276,6 @@ public abstract class DefinitionStore<D extends Definition<D>, T> {
     }
 
     private RuntimeException refusal(ErrorCode code, String message) {
-        return error(new Outcome.Refused(code, message));
+        return error(new Refusal(code, message));
     }
 }

@@ -1,13 +1,13 @@
 package io.capstan.transfer.load;
 
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.net.BlockWriter;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -51,11 +51,9 @@ final class BlockImport {
     }
 
     private CompletionStage<Void> settle(
-            List<Mutation> block, long sentNanos, RequestResult result) {
+            List<Mutation> block, long sentNanos, FinishedRequest result) {
         int half = block.size() / 2;
-        if (half > 0
-                && result.outcome() instanceof Outcome.Refused refused
-                && dependsOnRows(refused))
+        if (half > 0 && result.outcome() instanceof Refusal refused && dependsOnRows(refused))
             return send(block.subList(0, half))
                     .thenCompose(_ -> send(block.subList(half, block.size())));
         importer.settled(block, sentNanos, result);
@@ -64,7 +62,7 @@ final class BlockImport {
     }
 
     /// The client has already repeated the others until the deadline.
-    private static boolean dependsOnRows(Outcome.Refused refused) {
+    private static boolean dependsOnRows(Refusal refused) {
         return refused.code().retry() != ErrorCode.Retry.SAFE;
     }
 }

@@ -1,7 +1,8 @@
 package io.capstan.transfer.load;
 
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.Optional;
 
 /// What became of the rows of an import, so far or in all.
@@ -19,11 +20,11 @@ public record ImportCounts(
     public static final ImportCounts NOTHING =
             new ImportCounts(0, 0, 0, 0, Optional.empty(), Optional.empty());
 
-    ImportCounts with(RequestResult finished, int rows) {
+    ImportCounts with(FinishedRequest finished, int rows) {
         ImportCounts then = finished.attempts() > 1 ? moreRetried(rows) : this;
         return switch (finished.outcome()) {
             case Outcome.Done _ -> then.moreAcknowledged(rows);
-            case Outcome.Refused refused ->
+            case Refusal refused ->
                     then.moreRefused(rows, refused.code() + ": " + refused.message());
             case Outcome.Unknown unknown -> then.moreUnknown(rows, unknown.reason());
             case Outcome.Redirected redirected -> then.moreUnknown(rows, redirected.toString());

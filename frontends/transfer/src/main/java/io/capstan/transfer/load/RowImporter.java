@@ -1,7 +1,7 @@
 package io.capstan.transfer.load;
 
 import io.capstan.client.ClientOptions;
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.Requests;
 import io.capstan.client.net.BlockWriter;
 import io.capstan.client.net.CapstanClient;
@@ -114,8 +114,8 @@ public final class RowImporter {
                 });
     }
 
-    CompletionStage<RequestResult> submit(List<Mutation> rows) {
-        return client.submit(
+    CompletionStage<FinishedRequest> submit(List<Mutation> rows) {
+        return client.send(
                 table.id(), Consistency.LINEARIZABLE, Requests.operation(List.of(), rows));
     }
 
@@ -126,7 +126,7 @@ public final class RowImporter {
     }
 
     /// Runs on the client's thread, or on the importing one if the answer was there first.
-    synchronized void settled(List<Mutation> rows, long dueNanos, RequestResult finished) {
+    synchronized void settled(List<Mutation> rows, long dueNanos, FinishedRequest finished) {
         counts.updateAndGet(before -> before.with(finished, rows.size()));
         if (finished.outcome() instanceof Outcome.Done) {
             lastAckNanos = System.nanoTime();

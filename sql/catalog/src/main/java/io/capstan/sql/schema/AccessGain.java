@@ -1,5 +1,6 @@
 package io.capstan.sql.schema;
 
+import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.syntax.SqlPrivilege;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

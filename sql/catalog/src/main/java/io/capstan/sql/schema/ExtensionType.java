@@ -10,7 +10,7 @@ import java.util.List;
 public record ExtensionType(
         int oid, int arrayOid, int schemaOid, int extensionOid, TypeKind typeKind)
         implements TypeDefinition {
-    static final int CITEXT_TAG = 24;
+    public static final int CITEXT_TAG = 24;
     static final int TAG = 30;
 
     static ExtensionType read(int tag, int oid, WireReader in) {

@@ -1,6 +1,7 @@
 package io.capstan.sql.schema;
 
 import io.capstan.sql.relation.Bindings;
+import io.capstan.sql.schema.compat.EarlierRules;
 import java.util.List;
 
 /// A list of words that the catalog keeps about a table or index, outside its definition.

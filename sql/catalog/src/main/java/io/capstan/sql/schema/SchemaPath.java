@@ -23,28 +23,6 @@ public final class SchemaPath {
         return path;
     }
 
-    /// The search path for a name that earlier releases left to users. A temporary schema that
-    /// comes after `pg_catalog` stays there: that is how a function keeps its caller's tables out.
-    /// So does a schema whose object is younger than the built-in one.
-    public static List<String> forLaterBuiltIn(
-            String object, List<String> path, SqlCatalog catalog) {
-        int system = path.indexOf(SYSTEM_SCHEMA);
-        List<String> first = new ArrayList<>();
-        List<String> last = new ArrayList<>();
-        for (int i = 0; i < path.size(); i++) {
-            String name = path.get(i);
-            boolean yields =
-                    name.equals(SYSTEM_SCHEMA)
-                            || name.equals("information_schema")
-                            || (i > system
-                                    && (SchemaDefinition.namesTemporary(name)
-                                            || !EarlierRules.hidesBuiltIn(catalog, name, object)));
-            (yields ? last : first).add(name);
-        }
-        first.addAll(last);
-        return first;
-    }
-
     public static List<String> names(SqlCatalog catalog, List<Integer> oids) {
         return oids.stream()
                 .flatMap(oid ->

@@ -60,7 +60,7 @@ public final class SqlCatalog {
         return index.has(By.CLASS, CatalogIndex.keyOf(SchemaObject.class));
     }
 
-    boolean hasRelations() {
+    public boolean hasRelations() {
         return index.has(By.CLASS, CatalogIndex.keyOf(RelationDefinition.class));
     }
 

@@ -105,9 +105,10 @@ public enum Template {
         String language = name.toLowerCase(Locale.ROOT);
         if (Snowball.LANGUAGES.contains(language) || language.equals("porter")) return language;
         throw SqlErrors.of(
-                SqlState.UNDEFINED_OBJECT,
-                "no Snowball stemmer available for language \"%s\" and encoding \"UTF8\"",
-                name);
+                        SqlState.UNDEFINED_OBJECT,
+                        "no Snowball stemmer available for language \"%s\" and encoding \"UTF8\"",
+                        name)
+                .because(SqlException.Reason.NOT_OF_CATALOG);
     }
 
     private static boolean accepts(String value) {

@@ -1,6 +1,7 @@
 package io.capstan.sql.access;
 
 import io.capstan.core.access.Roles;
+import io.capstan.sql.access.compat.EarlierGrants;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;

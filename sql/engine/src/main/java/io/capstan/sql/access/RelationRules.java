@@ -3,6 +3,7 @@ package io.capstan.sql.access;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
+import io.capstan.sql.access.compat.EarlierGrants;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;

@@ -55,7 +55,7 @@ public record RoleCommit(List<RoleChange> changes, Runnable keep, Runnable undo)
         }
         var record =
                 new UndoRecord(
-                        Roles.UNDO_PREFIX
+                        UndoRecord.PREFIX
                                 + Long.toHexString(sessionToken)
                                 + "_"
                                 + database.unixMicros(),

@@ -64,7 +64,6 @@ public record RoleGraph(Roles roles, String firstName) {
         return Stream.concat(
                         PREDEFINED.stream().map(Predefined::name),
                         roles.all().stream().map(Role::name))
-                .filter(role -> !UndoRecord.isOne(roles, role))
                 .distinct()
                 .toList();
     }

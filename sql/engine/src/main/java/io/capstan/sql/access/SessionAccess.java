@@ -1,5 +1,6 @@
 package io.capstan.sql.access;
 
+import io.capstan.sql.access.compat.EarlierGrants;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;

@@ -2,7 +2,6 @@ package io.capstan.sql.access;
 
 import io.capstan.sql.error.FailingRow;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -43,12 +42,7 @@ record VisibleValues(Rights rights) {
         if (!isLimitedAbove(table)
                 && table.columns().stream().allMatch(column -> include(table, column.number())))
             return;
-        error.withDetail(
-                error.state() == SqlState.FOREIGN_KEY_VIOLATION
-                        ? detail.replaceFirst(
-                                "(?s)^Key \\(.*\\)(?= is (not present in|still referenced from) table)",
-                                "Key")
-                        : null);
+        error.withDetail(error.detailWithoutValues());
     }
 
     private boolean isLimitedAbove(CatalogEntry relation) {

@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.sql.access.SessionAccess;
+import io.capstan.sql.ddl.compat.RuleChanges;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.Ddl;

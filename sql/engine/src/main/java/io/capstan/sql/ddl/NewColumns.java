@@ -4,7 +4,7 @@ import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.function.LaterBuiltIns;
+import io.capstan.sql.function.compat.LaterBuiltIns;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.schema.ColumnDefault;

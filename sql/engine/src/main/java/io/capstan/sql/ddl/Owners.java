@@ -10,6 +10,7 @@ import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.RoleMentions;
 import io.capstan.sql.access.Securable;
 import io.capstan.sql.access.SessionAccess;
+import io.capstan.sql.ddl.compat.RuleChanges;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 /// The catalog while one statement changes it, with the lookups that all such statements need.
 /// Every edit is at once visible to the transaction; if the statement fails, its savepoint undoes
 /// them.
-final class SchemaEdit {
+public final class SchemaEdit {
     private final WriteContext context;
     private final Consumer<Notice> notices;
     private final SchemaChange change;
@@ -55,11 +55,11 @@ final class SchemaEdit {
         this.matchingStorage = context.transaction().catalog();
     }
 
-    WriteContext context() {
+    public WriteContext context() {
         return context;
     }
 
-    SessionAccess access() {
+    public SessionAccess access() {
         return access;
     }
 
@@ -79,16 +79,16 @@ final class SchemaEdit {
         return change;
     }
 
-    Database database() {
+    public Database database() {
         return context.transaction().database();
     }
 
-    SqlCatalog catalog() {
+    public SqlCatalog catalog() {
         return context.transaction().catalog();
     }
 
     /// What the statement has changed so far.
-    CatalogChanges changes() {
+    public CatalogChanges changes() {
         return catalog().changesSince(namesBefore.catalog());
     }
 
@@ -106,7 +106,7 @@ final class SchemaEdit {
         matchingStorage = catalog();
     }
 
-    int newId() {
+    public int newId() {
         return database().newId();
     }
 
@@ -125,7 +125,7 @@ final class SchemaEdit {
 
     /// Stores the list, or removes it if it says nothing. The caller has checked the right to do
     /// so.
-    void putAccess(AccessList list) {
+    public void putAccess(AccessList list) {
         boolean isTemporary = SchemaDefinition.isTemporary(list.parentOid());
         if (!isTemporary || database().temporary().areBeingEdited() || list.oid() == 0)
             TemporaryEdits.require(this, isTemporary);
@@ -138,7 +138,7 @@ final class SchemaEdit {
     }
 
     /// For a change that only follows from that of another table, and so needs no right.
-    void putUnchecked(CatalogEntry changed) {
+    public void putUnchecked(CatalogEntry changed) {
         CatalogEntry entry = MaterializedViews.entryFor(changed, catalog());
         var _ = TemporaryEdits.admit(this, entry);
         context.transaction().editCatalog(catalog().with(entry));
@@ -163,12 +163,12 @@ final class SchemaEdit {
         return allows(Feature.SQL_OBJECTS);
     }
 
-    boolean allows(Feature feature) {
+    public boolean allows(Feature feature) {
         return database().store().allows(feature);
     }
 
     /// The names as they were when the statement began.
-    CatalogNamespace namesBefore() {
+    public CatalogNamespace namesBefore() {
         return namesBefore;
     }
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Names and cascades decide that, so it shows only while the statement runs. A session that has
 /// temporary objects therefore tries each statement without the lock first. The first edit of a
 /// permanent object ends that attempt, before it has had any effect.
-final class TemporaryEdits {
+public final class TemporaryEdits {
     /// The attempt has guessed wrongly what the statement creates or changes.
     private static final class OtherPersistence extends RuntimeException {
         OtherPersistence() {
@@ -116,7 +116,7 @@ final class TemporaryEdits {
     }
 
     /// Call it before the statement takes oids for an object, or does what no rollback undoes.
-    static void require(SchemaEdit edit, boolean isTemporary) {
+    public static void require(SchemaEdit edit, boolean isTemporary) {
         if (edit.database().temporary().areBeingEdited() != isTemporary)
             throw new OtherPersistence();
     }

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toCollection;
 
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowScope;
+import io.capstan.sql.dml.compat.EarlierIndexTexts;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -22,17 +23,12 @@ import io.capstan.sql.syntax.IndexElement;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /// Finds the unique indexes that an ON CONFLICT clause means. Expressions are compared by their
 /// canonical text.
 public final class Arbiters {
     private static final String NO_INDEX =
             "there is no unique or exclusion constraint matching the ON CONFLICT specification";
-
-    private static final Pattern JSON_SUBSCRIPT =
-            Pattern.compile(
-                    " #> ARRAY\\[(?:\\((\\d++|'-\\d++'::integer)\\)::text|('-?\\d++'::text))]\\)");
 
     private Arbiters() {}
 
@@ -75,18 +71,16 @@ public final class Arbiters {
                     matching(
                             table,
                             keys.stream()
-                                    .map(Arbiters::withArrows)
+                                    .map(EarlierIndexTexts::withArrows)
                                     .collect(toCollection(TreeSet::new)),
                             predicate(
-                                    Parser.parseExpression(withArrows(condition.sql())),
+                                    Parser.parseExpression(
+                                            EarlierIndexTexts.withArrows(condition.sql())),
                                     scope.forStoredText(Bindings.NONE)),
                             scope);
         if (!matching.isEmpty()) return matching;
-        throw new SqlException(SqlState.INVALID_COLUMN_REFERENCE, NO_INDEX);
-    }
-
-    public static boolean isMissingIndex(SqlException error) {
-        return NO_INDEX.equals(error.getMessage());
+        throw new SqlException(SqlState.INVALID_COLUMN_REFERENCE, NO_INDEX)
+                .because(SqlException.Reason.NO_ARBITER);
     }
 
     private static List<IndexDefinition> matching(
@@ -96,11 +90,6 @@ public final class Arbiters {
                 .filter(index ->
                         keysOf(index, table, scope).equals(keys) && covers(index, condition, scope))
                 .toList();
-    }
-
-    /// Earlier releases stored an index on `j[0]` as one on `j -> 0`.
-    private static String withArrows(String sql) {
-        return JSON_SUBSCRIPT.matcher(sql).replaceAll(" -> $1$2)");
     }
 
     private static IndexDefinition named(String constraint, TableDefinition table) {

@@ -1,6 +1,7 @@
 package io.capstan.sql.plpgsql;
 
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Lexeme;
 import java.util.List;
@@ -290,7 +291,10 @@ final class Conditions {
                         .toList();
         if (codes.isEmpty())
             throw SqlErrors.of(
-                    SqlState.UNDEFINED_OBJECT, "unrecognized exception condition \"%s\"", name);
+                            SqlState.UNDEFINED_OBJECT,
+                            "unrecognized exception condition \"%s\"",
+                            name)
+                    .because(SqlException.Reason.NOT_OF_CATALOG);
         return codes;
     }
 

@@ -65,6 +65,8 @@ public final class NodeRefresh {
                 });
         }
         if (visitsAll) names.forEach(name -> attempt(() -> dropIfExpired(name)));
+        if (visitsAll && !names.isEmpty())
+            attempt(() -> roles.upgrade(databases.apply(names.getFirst())));
     }
 
     private void dropIfExpired(String name) {

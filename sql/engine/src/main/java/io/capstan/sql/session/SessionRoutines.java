@@ -4,7 +4,6 @@ import io.capstan.core.request.Outcome;
 import io.capstan.sql.binder.StandardBody;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.Variables;
-import io.capstan.sql.dml.Arbiters;
 import io.capstan.sql.dml.DmlPlan;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
@@ -371,7 +370,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                                 .orElse(null);
         } catch (SqlException error) {
             // A dump creates routines before the indexes that their ON CONFLICT needs.
-            if (!Arbiters.isMissingIndex(error)) throw error;
+            if (error.reason() != SqlException.Reason.NO_ARBITER) throw error;
             binder = StandardBody.binder(names()).withVariables(variables);
             List<SqlType.Field> fields =
                     StandardBody.columnsOf(statement, binder).stream()

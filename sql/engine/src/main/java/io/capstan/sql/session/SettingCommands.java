@@ -3,7 +3,7 @@ package io.capstan.sql.session;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.schema.EarlierRules;
+import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.SettingDefinition;
 import io.capstan.sql.session.setting.Settings;

@@ -8,7 +8,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionRegistry;
-import io.capstan.sql.schema.EarlierRules;
+import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.SqlTransaction;

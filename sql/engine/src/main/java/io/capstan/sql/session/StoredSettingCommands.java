@@ -6,7 +6,7 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
-import io.capstan.sql.schema.EarlierRules;
+import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;

@@ -1,7 +1,7 @@
 package io.capstan.sql.system;
 
 import io.capstan.sql.function.FunctionContext;
-import io.capstan.sql.function.LaterBuiltIns;
+import io.capstan.sql.function.compat.LaterBuiltIns;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ColumnDefault;
@@ -11,11 +11,11 @@ import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
-import io.capstan.sql.schema.SchemaPath;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SqlPrivilege;
 import java.util.ArrayList;
@@ -195,7 +195,7 @@ record CatalogObjects(
                     !path.isEmpty() && SchemaDefinition.namesTemporary(path.getFirst()) ? 1 : 0,
                     PG_CATALOG.name());
         return LaterBuiltIns.hasRelation(relation)
-                ? SchemaPath.forLaterBuiltIn(relation, path, catalog)
+                ? EarlierRules.pathForLaterBuiltIn(relation, path, catalog)
                 : path;
     }
 

@@ -1,7 +1,7 @@
 package io.capstan.sql.system;
 
-import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.function.compat.LaterBuiltIns;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.StoredNames;
 import io.capstan.sql.schema.InstalledExtension;

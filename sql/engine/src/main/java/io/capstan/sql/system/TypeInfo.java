@@ -1,6 +1,6 @@
 package io.capstan.sql.system;
 
-import io.capstan.sql.function.LaterBuiltIns;
+import io.capstan.sql.function.compat.LaterBuiltIns;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CatalogTypes;
@@ -8,9 +8,9 @@ import io.capstan.sql.schema.CompositeDefinition;
 import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
-import io.capstan.sql.schema.SchemaPath;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TypeDefinition;
+import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.type.CompositeType;
 import io.capstan.sql.type.DomainType;
@@ -53,7 +53,7 @@ record TypeInfo(CatalogObjects objects, SqlType type) implements SchemaMember {
         boolean isLater =
                 LaterBuiltIns.hasType(name)
                         || path.stream().anyMatch(each -> SystemTypes.find(each, name).isPresent());
-        return (isLater ? SchemaPath.forLaterBuiltIn(name, path, objects.catalog()) : path)
+        return (isLater ? EarlierRules.pathForLaterBuiltIn(name, path, objects.catalog()) : path)
                 .stream()
                         .flatMap(each -> inSchema(objects, each, name).stream())
                         .findFirst()

@@ -6,8 +6,8 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionCatalog;
-import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.function.UserRoutine;
+import io.capstan.sql.function.compat.LaterBuiltIns;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.partition.PartitionKeys;
@@ -21,7 +21,6 @@ import io.capstan.sql.relation.UserTypes;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.schema.CollationDefinition;
-import io.capstan.sql.schema.EarlierRules;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -32,6 +31,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TypeDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.ViewOptions;
+import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.search.SearchObjects;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
@@ -326,7 +326,7 @@ public final class CatalogNamespace implements Namespace {
         List<String> path = new ArrayList<>(relationSearchPath());
         if (!path.contains(SYSTEM_SCHEMA))
             path.add(searchesTemporaryFirst() ? 1 : 0, SYSTEM_SCHEMA);
-        return SchemaPath.forLaterBuiltIn(name, path, catalog).stream();
+        return EarlierRules.pathForLaterBuiltIn(name, path, catalog).stream();
     }
 
     @Override

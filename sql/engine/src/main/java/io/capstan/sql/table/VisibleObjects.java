@@ -2,7 +2,7 @@ package io.capstan.sql.table;
 
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
-import io.capstan.sql.function.LaterBuiltIns;
+import io.capstan.sql.function.compat.LaterBuiltIns;
 import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.schema.CollationDefinition;
 import io.capstan.sql.schema.OperatorDefinition;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.function.LaterBuiltIns;
+import io.capstan.sql.function.compat.LaterBuiltIns;
 import io.capstan.sql.type.SqlType;
 import java.io.IOException;
 import java.io.InputStream;

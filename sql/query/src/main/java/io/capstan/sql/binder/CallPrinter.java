@@ -1,8 +1,8 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.expression.KeywordForm;
-import io.capstan.sql.function.LaterBuiltIns;
 import io.capstan.sql.function.RoutineMatch;
+import io.capstan.sql.function.compat.LaterBuiltIns;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.SortKey;

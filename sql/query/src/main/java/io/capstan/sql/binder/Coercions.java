@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.binder.compat.LogPositions;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.CachedExpression;
@@ -38,7 +39,7 @@ import java.util.Optional;
 
 /// Inserts casts, and gives literals and parameters of unknown type the type that their context
 /// asks for.
-record Coercions(
+public record Coercions(
         Namespace namespace, ParameterTypes parameters, SlotAllocator slots, TypeUses typeUses) {
     Expression implicit(Operand operand, SqlType type) {
         return operand.type().is(type) && Objects.equals(operand.type().domain(), type.domain())
@@ -62,7 +63,7 @@ record Coercions(
     }
 
     /// A cast keeps the collation of its operand, unless it is to a domain with one of its own.
-    Expression explicit(Operand operand, SqlType type) {
+    public Expression explicit(Operand operand, SqlType type) {
         return convert(
                         operand,
                         type.collation() == null || type.collation().isDefault()

@@ -238,8 +238,9 @@ record ComparisonBinder(ExpressionBinder binder) {
         SqlType rightType = operator.argumentTypes().getLast();
         if (rightType.isArray()) {
             throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "could not find array type for data type " + rightType.displayName());
+                            SqlState.UNDEFINED_OBJECT,
+                            "could not find array type for data type " + rightType.displayName())
+                    .because(SqlException.Reason.NOT_OF_CATALOG);
         }
         Expression value = coercions().implicit(left, operator.argumentTypes().getFirst());
         Expression elements = coercions().implicit(array, rightType.array());

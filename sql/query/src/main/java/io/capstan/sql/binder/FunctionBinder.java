@@ -2,6 +2,7 @@ package io.capstan.sql.binder;
 
 import static java.util.Objects.requireNonNull;
 
+import io.capstan.sql.binder.compat.LogPositions;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.AggregateCall;

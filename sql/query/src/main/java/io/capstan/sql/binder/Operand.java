@@ -5,16 +5,16 @@ import io.capstan.sql.type.SqlType;
 import java.util.List;
 
 /// A bound expression and where it starts in the statement, for errors about its type.
-record Operand(Expression value, int position) {
-    SqlType type() {
+public record Operand(Expression value, int position) {
+    public SqlType type() {
         return value.type();
     }
 
-    Operand with(Expression newValue) {
+    public Operand with(Expression newValue) {
         return new Operand(newValue, position);
     }
 
-    static List<SqlType> types(List<Operand> operands) {
+    public static List<SqlType> types(List<Operand> operands) {
         return operands.stream().map(Operand::type).toList();
     }
 }

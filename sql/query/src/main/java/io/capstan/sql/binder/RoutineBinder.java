@@ -191,9 +191,10 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
                         .getLast();
         if (element.isArray())
             throw SqlErrors.of(
-                    SqlState.UNDEFINED_OBJECT,
-                    "could not find array type for data type %s",
-                    element.displayName());
+                            SqlState.UNDEFINED_OBJECT,
+                            "could not find array type for data type %s",
+                            element.displayName())
+                    .because(SqlException.Reason.NOT_OF_CATALOG);
         return operands.get(first)
                 .with(
                         new Composite.NewArray(

@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.binder.compat.LogPositions;
 import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.UserRoutine;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
 /// renamed.
 public final class TypeUses {
     /// Whether the statement reads text that stands for `pg_lsn`; see [LogPositions].
-    boolean readsLogPositions;
+    public boolean readsLogPositions;
 
     /// A type's name at a position of the text.
     public record Named(QualifiedName name, SqlType type) {}

@@ -32,6 +32,20 @@ public final class SqlException extends RuntimeException {
     private @Nullable String dataType;
     private @Nullable String routine;
 
+    private Reason reason = Reason.NONE;
+    private @Nullable String detailWithoutValues;
+
+    /// Tells apart errors that share a state. Code asks for this, and never reads the message.
+    public enum Reason {
+        NONE,
+        /// An enum has no such label.
+        UNKNOWN_LABEL,
+        /// The undefined object is of a kind that no catalog has, such as a setting.
+        NOT_OF_CATALOG,
+        /// No index fits an `ON CONFLICT`.
+        NO_ARBITER
+    }
+
     public SqlException(SqlState state, String message) {
         this(state, message, null);
     }
@@ -197,5 +211,24 @@ public final class SqlException extends RuntimeException {
 
     public @Nullable FailingRow row() {
         return row;
+    }
+
+    public SqlException because(Reason why) {
+        reason = why;
+        return this;
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+
+    /// The detail for a role that may not see the values in the usual one.
+    public SqlException withDetailWithoutValues(String text) {
+        detailWithoutValues = text;
+        return this;
+    }
+
+    public @Nullable String detailWithoutValues() {
+        return detailWithoutValues;
     }
 }

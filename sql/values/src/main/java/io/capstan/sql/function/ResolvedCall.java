@@ -1,6 +1,7 @@
 package io.capstan.sql.function;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.function.compat.LaterBuiltIns;
 import io.capstan.sql.memory.ValueEstimates;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.type.Cast;

@@ -1,6 +1,7 @@
 package io.capstan.sql.function;
 
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.function.compat.LaterBuiltIns;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

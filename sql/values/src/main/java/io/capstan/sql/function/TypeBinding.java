@@ -137,8 +137,9 @@ final class TypeBinding {
     private static SqlType arrayOf(SqlType element) {
         if (element.isArray())
             throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "could not find array type for data type " + element.displayName());
+                            SqlState.UNDEFINED_OBJECT,
+                            "could not find array type for data type " + element.displayName())
+                    .because(SqlException.Reason.NOT_OF_CATALOG);
         return element.array();
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.sql.function;
 
+import io.capstan.sql.function.compat.LaterBuiltIns;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,7 @@ package io.capstan.sql.type;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,10 +48,11 @@ public final class EnumType implements UserType {
         Bytes key = keys.get(text);
         if (key != null) return key;
         throw SqlErrors.of(
-                SqlState.INVALID_TEXT_REPRESENTATION,
-                "invalid input value for enum %s: \"%s\"",
-                identity.displayName(),
-                text);
+                        SqlState.INVALID_TEXT_REPRESENTATION,
+                        "invalid input value for enum %s: \"%s\"",
+                        identity.displayName(),
+                        text)
+                .because(SqlException.Reason.UNKNOWN_LABEL);
     }
 
     String format(Bytes key) {

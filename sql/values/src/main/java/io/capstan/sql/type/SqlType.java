@@ -91,8 +91,9 @@ public record SqlType(
         fields = List.copyOf(fields);
         if (isArray && !kind.hasArrayType())
             throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "could not find array type for data type " + kind.displayName);
+                            SqlState.UNDEFINED_OBJECT,
+                            "could not find array type for data type " + kind.displayName)
+                    .because(SqlException.Reason.NOT_OF_CATALOG);
     }
 
     public static SqlType of(TypeKind kind) {

@@ -17,10 +17,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.planted.EarlierRows;
+import io.capstan.core.planted.PlantedTextSearches;
 import io.capstan.core.planted.PlantedViolations;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Outcome;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -156,6 +164,7 @@ class ArchitectureTest {
                                 "a former name that forwards to the present one",
                                 ArchitectureTest::isFormerName),
                         DescribedPredicate.alwaysTrue())
+                .ignoreDependency(DescribedPredicate.alwaysTrue(), resideInAPackage("..compat.."))
                 .check(capstan);
     }
 
@@ -220,6 +229,112 @@ class ArchitectureTest {
     @Test
     void pureCodeKeepsNoStaticState() {
         noStaticStateRule().check(capstan);
+    }
+
+    /// These modules test Capstan, and so check its messages too.
+    private static final String TESTING =
+            "(\\w*sim|verify|bench|checker|recording|mutation|junit)/.*";
+
+    private static final List<String> TAKE_NO_FACT =
+            List.of(
+                    // These lay a text out for people, or tell whether it was shown already.
+                    "cli/job/SagaJobs.view",
+                    "cli/saga/SagaText.printable",
+                    "cli/txn/KvTxnCommand.failed",
+                    "core/policy/DirectoryOptions.cardOf",
+                    "cql/error/CqlException.invalid",
+                    "server/telemetry/DisplayNames.replaceIn",
+                    "sql/layout/StoredTableNames.replaceIn",
+                    "sql/session/RoutineNotices.isNew",
+                    // These read the words of the JDK or the operating system.
+                    "cli/feed/FeedCommand.print",
+                    "cli/start/HeapWatchdog.isFromFullHeap",
+                    "client/net/security/TlsContext.explain");
+
+    @Test
+    void onlyCompatTakesFactsFromTheTextOfAnError() throws IOException {
+        assertThat(ErrorTextSearches.in(capstan, ArchitectureTest::maySearchErrors))
+                .as("give the error a field; see docs/internals/compatibility.md")
+                .isEmpty();
+    }
+
+    private static boolean maySearchErrors(String method) {
+        return method.contains("/compat/")
+                || method.matches(TESTING)
+                || TAKE_NO_FACT.contains(method);
+    }
+
+    @Test
+    void plantedSearchesOfErrorsAreFound() throws IOException {
+        var planted = new ClassFileImporter().importClasses(PlantedTextSearches.class);
+        assertThat(ErrorTextSearches.in(planted, ArchitectureTest::maySearchErrors))
+                .map(finding -> finding.replaceAll("^[^.]*\\.| .*", ""))
+                .containsOnly(
+                        "byCall",
+                        "byVariable",
+                        "byRegex",
+                        "byRecordPattern",
+                        "byOtherMethod",
+                        "byLambda");
+    }
+
+    /// A deprecated type that is public has to keep its name.
+    @Test
+    void whatIsNamedAfterOtherReleasesLiesInCompat() {
+        ArchRule rule =
+                classes()
+                        .that()
+                        .haveNameMatching(".*[.](Earlier|Later|Released|FirstRelease)[A-Z]\\w*")
+                        .or(
+                                DescribedPredicate.describe(
+                                        "are deprecated and not public",
+                                        (JavaClass type) ->
+                                                type.isAnnotatedWith(Deprecated.class)
+                                                        && !type.getModifiers()
+                                                                .contains(JavaModifier.PUBLIC)))
+                        .should()
+                        .resideInAPackage("..compat..");
+        rule.check(capstan);
+        assertThat(violations(rule, new ClassFileImporter().importClasses(EarlierRows.class)))
+                .contains("EarlierRows");
+    }
+
+    @Test
+    void thePublicFormsAreMadeOnlyAtTheEdge() {
+        noClasses()
+                .that(
+                        not(resideInAPackage("..compat.."))
+                                .and(not(belongToAnyOf(NodeOutcome.class, Outcome.class))))
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(Outcome.Refused.class)
+                .check(capstan);
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("..compat..", "io.capstan.core.wire")
+                .should()
+                .callConstructor(AdminOperation.SagaRequest.class, Bytes.class)
+                .check(capstan);
+    }
+
+    @Test
+    void noRequestReadsTheTextOfAPolicy() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(
+                        "io.capstan.node.router",
+                        "io.capstan.node.dispatch",
+                        "io.capstan.node.catalog",
+                        "io.capstan.storage..",
+                        "io.capstan.transaction..")
+                .should()
+                .callMethodWhere(
+                        target(
+                                        nameMatching(
+                                                "has|keepsPrefixes|runsPrograms|protocolOptions|protocolText"))
+                                .and(target(owner(belongToAnyOf(TablePolicy.class)))))
+                .because("the catalog and the replica have its TableProtocol")
+                .check(capstan);
     }
 
     /// Shows that the rules can fail: each one finds the violation that was planted for it.

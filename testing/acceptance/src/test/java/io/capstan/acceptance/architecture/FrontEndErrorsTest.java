@@ -7,7 +7,6 @@ import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.statement.StoreErrors;
@@ -69,7 +68,7 @@ class FrontEndErrorsTest {
     @Test
     void redisCallsNoRefusalUnknownAndAdvisesARetryWhereThatIsSafe() {
         for (ErrorCode code : ErrorCode.values()) {
-            String error = Errors.of(new Outcome.Refused(code, "why"), true).text();
+            String error = Errors.of(new Refusal(code, "why"), true).text();
             assertThat(error).doesNotStartWith(Errors.UNKNOWN);
             if (code.retry() == ErrorCode.Retry.SAFE)
                 assertThat(error).startsWith(Errors.TRY_AGAIN);
@@ -83,7 +82,7 @@ class FrontEndErrorsTest {
                                         CapstanException.ofStep(TransactionFailure.staleSnapshot()))
                                 .kind())
                 .isEqualTo(KvException.Kind.STALE_SNAPSHOT);
-        var busy = new Outcome.Refused(ErrorCode.OVERLOADED, "busy");
+        var busy = new Refusal(ErrorCode.OVERLOADED, "busy");
         assertThat(sql(Refusal.withRetryAfter(busy, 7)).retryAfter())
                 .contains(Duration.ofMillis(7));
     }
@@ -92,13 +91,13 @@ class FrontEndErrorsTest {
     void aRepeatedTransferKeepsTheSentenceThatEarlierNodesCompare() {
         var refused = LeadershipRefusals.alreadyLeader(new ReplicaId(2), new ShardId(7));
         assertThat(refused.message()).isEqualTo("r2 leads shard s7 already");
-        assertThat(Refusal.of(refused))
+        assertThat(refused)
                 .extracting(Refusal::reason, Refusal::subject)
                 .containsExactly(Refusal.Reason.ALREADY_LEADER, "r2");
     }
 
     private static String row(ErrorCode code) {
-        var refused = new Outcome.Refused(code, "why");
+        var refused = new Refusal(code, "why");
         return String.join(
                 " ",
                 sql(refused).kind().state().code(),
@@ -107,8 +106,8 @@ class FrontEndErrorsTest {
                 Integer.toString(Keyspace.statusOf(refused).code()));
     }
 
-    private static KvException sql(Outcome.Refused refused) {
-        return StoreFailures.translate(CapstanException.refused(refused.code(), refused.message()));
+    private static KvException sql(Refusal refused) {
+        return StoreFailures.translate(CapstanException.refused(refused));
     }
 
     private static String cql(ErrorCode code) {

@@ -54,6 +54,9 @@ final class PublicApi {
                 Stream.concat(
                                 Stream.ofNullable(type.getGenericSuperclass()),
                                 Arrays.stream(type.getGenericInterfaces()))
+                        .filter(parent ->
+                                !(parent instanceof Class<?> own
+                                        && own.isAnnotationPresent(Internal.class)))
                         .flatMap(parent ->
                                 parent instanceof Class<?> hidden && !isPublic(hidden)
                                         ? signatures(hidden)

@@ -36,8 +36,8 @@ import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.RequestTag;
@@ -599,8 +599,8 @@ class AccessIT {
 
     private static void assertDenied(
             CapstanClient client, TableId table, ShardId shard, Operation operation) {
-        Outcome outcome =
-                client.submit(table, shard, Consistency.LINEARIZABLE, operation)
+        NodeOutcome outcome =
+                client.send(table, shard, Consistency.LINEARIZABLE, operation)
                         .toCompletableFuture()
                         .join()
                         .outcome();

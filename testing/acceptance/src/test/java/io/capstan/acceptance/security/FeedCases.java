@@ -112,7 +112,7 @@ abstract class FeedCases {
             var renamed =
                     new AdminOperation.RenameTables.Table(table.id(), "sql.first", "sql.second");
             var unused =
-                    root.submit(
+                    root.send(
                             TableId.SYSTEM,
                             Consistency.LINEARIZABLE,
                             new AdminOperation.RenameTables(List.of(renamed)));

@@ -1,6 +1,6 @@
 package io.capstan.bench.kv;
 
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -9,6 +9,7 @@ import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.catalog.TransactionalTables;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.transaction.CommitProtocol;
 import java.time.Duration;
 import java.util.List;
@@ -55,9 +56,9 @@ public final class KvBench {
     }
 
     private BenchCall callOn(Table target) {
-        Optional<Outcome.Refused> refusal = TransactionalTables.refusal(target.entry());
+        Optional<Refusal> refusal = TransactionalTables.refusal(target.entry());
         if (load.operation().isTransaction() && refusal.isPresent())
-            throw CapstanException.refused(refusal.get().code(), refusal.get().message());
+            throw CapstanException.refused(refusal.get());
         TransactionOptions options = TransactionOptions.DEFAULT.withDeadline(deadline);
         return switch (load.operation()) {
             case PUT, GET -> new SingleRowCall(table, load, rows);
@@ -109,7 +110,7 @@ public final class KvBench {
         for (int i = 0; i < rows.keys().size() && problem.get().isEmpty(); i++) {
             room.acquire();
             sessions.get(i % sessions.size())
-                    .submit(table, load.level(), Requests.put(rows.keys().get(i), rows.value()))
+                    .send(table, load.level(), Requests.put(rows.keys().get(i), rows.value()))
                     .whenComplete((finished, _) -> {
                         problem(finished)
                                 .ifPresent(why ->
@@ -121,10 +122,10 @@ public final class KvBench {
         return problem.get();
     }
 
-    private static Optional<String> problem(RequestResult finished) {
+    private static Optional<String> problem(FinishedRequest finished) {
         return switch (finished.outcome()) {
             case Outcome.Done _ -> Optional.empty();
-            case Outcome.Refused refused -> Optional.of(refused.code() + ": " + refused.message());
+            case Refusal refused -> Optional.of(refused.code() + ": " + refused.message());
             case Outcome.Unknown unknown -> Optional.of("outcome unknown: " + unknown.reason());
             case Outcome.Redirected to -> Optional.of("redirected too often: " + to);
         };

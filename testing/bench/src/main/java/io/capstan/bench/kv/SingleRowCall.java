@@ -5,8 +5,10 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,7 @@ record SingleRowCall(TableId table, KvLoad load, BenchRows rows) implements Benc
     @Override
     public void start(CapstanClient session, Randomness random, Consumer<String> completed) {
         Operation request = isPut() ? put(random) : Requests.get(random.pick(rows.keys()));
-        session.submit(table, load.level(), load.replicaCount(), request)
+        session.send(table, load.level(), load.replicaCount(), request)
                 .whenComplete((finished, _) -> completed.accept(error(finished.outcome())));
     }
 
@@ -32,10 +34,10 @@ record SingleRowCall(TableId table, KvLoad load, BenchRows rows) implements Benc
         return load.operation() == KvLoad.LoadOperation.PUT;
     }
 
-    private String error(Outcome outcome) {
+    private String error(NodeOutcome outcome) {
         return switch (outcome) {
             case Outcome.Done done -> isExpected(done.result()) ? SUCCESS : WRONG_ANSWER;
-            case Outcome.Refused refused -> refused.code().toString();
+            case Refusal refused -> refused.code().toString();
             case Outcome.Unknown _ -> UNKNOWN;
             case Outcome.Redirected _ -> "redirected";
         };

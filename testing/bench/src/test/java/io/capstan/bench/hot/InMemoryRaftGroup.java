@@ -8,7 +8,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Configuration;
@@ -274,7 +274,7 @@ final class InMemoryRaftGroup {
         }
 
         @Override
-        public void reply(RequestId id, Outcome outcome) {
+        public void reply(RequestId id, NodeOutcome outcome) {
             throw unexpected("the reply " + outcome);
         }
 

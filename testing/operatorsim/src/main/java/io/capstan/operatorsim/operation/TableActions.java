@@ -235,7 +235,7 @@ public final class TableActions {
         threads.trace("requests " + job);
         threads.attempt(() ->
                 cluster.run(client ->
-                        client.submit(TableId.SYSTEM, Consistency.LINEARIZABLE, job)
+                        client.send(TableId.SYSTEM, Consistency.LINEARIZABLE, job)
                                 .toCompletableFuture()
                                 .join()));
         threads.sleep(subject.random.below(subject.random.pick(List.of(50, 500, 3_000))));

@@ -4,8 +4,10 @@ import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.FeedPage;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
@@ -40,11 +42,11 @@ public final class WorkloadRequests {
 
     /// Applies the outcome to the operation. Returns the reason if it did not succeed, otherwise an
     /// empty string.
-    public static String applyOutcome(ClientOperation operation, Outcome outcome, long nanos) {
-        if (outcome instanceof Outcome.Refused refused) operation.refusedWith(refused.code());
+    public static String applyOutcome(ClientOperation operation, NodeOutcome outcome, long nanos) {
+        if (outcome instanceof Refusal refused) operation.refusedWith(refused.code());
         return switch (outcome) {
             case Outcome.Done done -> done(operation, done.result(), done.stamp(), nanos);
-            case Outcome.Refused(var code, String message) ->
+            case Refusal(var code, String message, var _) ->
                     withoutResult(
                             operation,
                             ClientOperation.Result.REFUSED,

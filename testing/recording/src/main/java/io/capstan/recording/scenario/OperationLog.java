@@ -20,6 +20,7 @@ import io.capstan.checker.session.SessionGuarantee;
 import io.capstan.checker.staleness.StalenessBound;
 import io.capstan.checker.staleness.StalenessChecker;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
@@ -59,7 +60,7 @@ public final class OperationLog {
                         nanos));
     }
 
-    public void completed(String who, ScenarioRequest request, Outcome outcome, long nanos) {
+    public void completed(String who, ScenarioRequest request, NodeOutcome outcome, long nanos) {
         Optional<String> found = request.value();
         HybridTime version = HybridTime.ZERO;
         EventType type = EventType.FAIL;

@@ -1,6 +1,7 @@
 package io.capstan.recording.scenario;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ public final class ScenarioLoad {
     /// Sends a request for a process, and records it for `judge`.
     public interface Sender {
         /// Calls `then` on the thread of the scenario.
-        void send(String process, ScenarioRequest request, Consumer<Outcome> then);
+        void send(String process, ScenarioRequest request, Consumer<NodeOutcome> then);
     }
 
     /// Lets time pass, and delivers the outcomes that arrive.

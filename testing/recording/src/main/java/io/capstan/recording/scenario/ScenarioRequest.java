@@ -7,8 +7,10 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.FeedPage;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionResult;
 import java.time.Duration;
@@ -97,7 +99,7 @@ public record ScenarioRequest(
     }
 
     /// The result, with the nodes that answered if the command asked for them.
-    public String format(Outcome outcome) {
+    public String format(NodeOutcome outcome) {
         if (!showsReplicas || !(outcome instanceof Outcome.Done done))
             return formatOutcome(outcome);
         return formatOutcome(outcome)
@@ -109,7 +111,7 @@ public record ScenarioRequest(
     }
 
     /// The result in the words of a transcript.
-    public static String formatOutcome(Outcome outcome) {
+    public static String formatOutcome(NodeOutcome outcome) {
         return switch (outcome) {
             case Outcome.Done done ->
                     switch (done.result()) {
@@ -129,7 +131,7 @@ public record ScenarioRequest(
                                 FeedPage _ ->
                                 "done";
                     };
-            case Outcome.Refused refused -> "refused " + refused.code();
+            case Refusal refused -> "refused " + refused.code();
             case Outcome.Redirected to -> "redirected to " + to.leader();
             case Outcome.Unknown _ -> "unknown";
         };

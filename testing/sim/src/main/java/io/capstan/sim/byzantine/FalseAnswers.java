@@ -16,8 +16,10 @@ import io.capstan.core.keys.MacKeys;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.wire.Envelope;
@@ -71,7 +73,7 @@ final class FalseAnswers {
     Envelope asVoter(NodeId router, Envelope envelope, boolean isFalse) {
         if (envelope.kind() != Envelope.VOTER_ANSWER) return envelope;
         VoterAnswer real = VoterAnswerCodec.INSTANCE.decode(envelope.body());
-        Outcome told = isFalse ? falsify(real.outcome()) : real.outcome();
+        NodeOutcome told = isFalse ? falsify(real.outcome()) : real.outcome();
         Bytes statement = new Statement(real.question(), Statement.answer(told)).bytes();
         Bytes mac = keyring.mac(router, statement).orElse(Bytes.EMPTY);
         Bytes clientMac = macFor(real.client(), isFalse ? statement : Bytes.EMPTY);
@@ -86,13 +88,13 @@ final class FalseAnswers {
         if (envelope.kind() == Envelope.ROSTER)
             return List.of(withOwnKey(RosterCodec.INSTANCE.decode(envelope.body())));
         if (envelope.kind() != Envelope.OUTCOME) return List.of(envelope);
-        MessageSender.RequestOutcome real = MessageSender.decodeOutcome(envelope.body());
+        MessageSender.RequestOutcome real = MessageSender.decodeOutcome(envelope);
         Request request = routed.get(real.id());
         if (request == null) return List.of(envelope);
 
-        Outcome told =
+        NodeOutcome told =
                 random.chance(0.3)
-                        ? new Outcome.Refused(ErrorCode.PERMISSION_DENIED, "a lie")
+                        ? new Refusal(ErrorCode.PERMISSION_DENIED, "a lie")
                         : falsify(real.outcome());
         Bytes mac = macFor(client, Statement.of(request, told).bytes());
         List<Envelope> forged = new ArrayList<>();
@@ -111,7 +113,7 @@ final class FalseAnswers {
             if (attested.size() > MAX_ROUTED) attested.pollFirstEntry();
         }
         if (envelope.kind() != Envelope.OUTCOME) return List.of(envelope);
-        MessageSender.RequestOutcome real = MessageSender.decodeOutcome(envelope.body());
+        MessageSender.RequestOutcome real = MessageSender.decodeOutcome(envelope);
         MessageSender.RequestOutcome old =
                 attested.containsKey(real.id()) ? lastProven.put(client, real) : null;
         if (old == null) return List.of(envelope);
@@ -122,7 +124,7 @@ final class FalseAnswers {
         return replayed;
     }
 
-    private static Envelope outcome(RequestId id, Outcome told) {
+    private static Envelope outcome(RequestId id, NodeOutcome told) {
         Bytes body = RequestIdCodec.INSTANCE.encode(id).concat(OutcomeCodec.INSTANCE.encode(told));
         return Envelope.ofNode(Envelope.OUTCOME, body);
     }
@@ -139,7 +141,7 @@ final class FalseAnswers {
                 .orElse(Bytes.EMPTY);
     }
 
-    private static Outcome falsify(Outcome outcome) {
+    private static NodeOutcome falsify(NodeOutcome outcome) {
         if (!(outcome instanceof Outcome.Done done)) return outcome;
         return done.withResult(
                 switch (done.result()) {

@@ -18,6 +18,7 @@ import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Row;
@@ -115,7 +116,7 @@ final class NearCacheLoad implements ClientLoad {
         }
 
         @Override
-        public void submit(ClientRequest request, Consumer<Outcome> then) {
+        public void submit(ClientRequest request, Consumer<NodeOutcome> then) {
             client.submit(request, then);
         }
 

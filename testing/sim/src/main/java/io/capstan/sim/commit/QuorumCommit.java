@@ -14,6 +14,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
@@ -140,29 +141,29 @@ final class QuorumCommit {
     /// A coordinator takes the first answer to a request.
     private void route(int from, Request call) {
         int shard = Math.toIntExact(call.shard().value());
-        Consumer<Outcome> answer =
+        Consumer<NodeOutcome> answer =
                 outcome -> step(from, new ActorInput.CallAnswered<>(call.id(), outcome));
         sites.send(
                 from,
                 shard,
                 () -> {
-                    Outcome outcome = apply(shard, (Command) call.operation());
+                    NodeOutcome outcome = apply(shard, (Command) call.operation());
                     sites.send(shard, from, () -> answer.accept(outcome));
                 });
         sites.after(from, NO_ANSWER_MILLIS, () -> answer.accept(new Outcome.Unknown("no answer")));
     }
 
-    private Outcome apply(int shard, Command command) {
+    private NodeOutcome apply(int shard, Command command) {
         ShardStore store = stores.get(shard - 1);
         HybridTime before = HybridTime.max(store.appliedStamp(), command.after());
         HybridTime stamp = HybridTime.max(before.next(), HybridTime.ofMillis(sites.nowMillis()));
-        Outcome outcome = store.apply(store.appliedIndex() + 1, 1, stamp, command);
+        NodeOutcome outcome = store.apply(store.appliedIndex() + 1, 1, stamp, command);
         sites.enter(shard, stateOf(shard, store));
         return outcome;
     }
 
     private SiteState stateOf(int shard, ShardStore store) {
-        Outcome read = store.read(new Query.Get(List.of(ThreeShards.keyOf(shard))));
+        NodeOutcome read = store.read(new Query.Get(List.of(ThreeShards.keyOf(shard))));
         if (!((Result.Rows) ((Outcome.Done) read).result()).rows().isEmpty())
             return SiteState.COMMITTED;
         if (store.transactions().outcome(attempt, store.appliedStamp()).isPresent())

@@ -11,7 +11,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedChange;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.sim.copy.LeaderlessFeedPlan.Mark;
@@ -76,7 +76,7 @@ final class MirroringReader {
 
     private void answered() {
         reader.take().ifPresent(batch -> batch.changes().forEach(this::apply));
-        Outcome.Refused failure = follower.failure().orElse(null);
+        Refusal failure = follower.failure().orElse(null);
         if (failure == null) return;
         reader.close();
         if (failure.code() != ErrorCode.FEED_BEHIND || table.policy().versionAge().toMinutes() > 0)

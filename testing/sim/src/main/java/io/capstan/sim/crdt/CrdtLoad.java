@@ -13,9 +13,11 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.trace.TraceContext;
@@ -327,7 +329,7 @@ public final class CrdtLoad implements ClientLoad {
             Consistency level,
             ReplicaCount replicas,
             Operation operation,
-            Consumer<Outcome> done) {
+            Consumer<NodeOutcome> done) {
         boolean overlaps = key.pending++ > 0;
         boolean isRead = operation instanceof Query;
         boolean isShort = !isRead && random.chance(SHORT_DEADLINE_SHARE);
@@ -350,11 +352,11 @@ public final class CrdtLoad implements ClientLoad {
                         });
     }
 
-    private static ClientOperation.Result resultOf(Outcome outcome) {
+    private static ClientOperation.Result resultOf(NodeOutcome outcome) {
         return switch (outcome) {
             case Outcome.Done _ -> ClientOperation.Result.OK;
             case Outcome.Unknown _ -> ClientOperation.Result.UNKNOWN;
-            case Outcome.Refused _, Outcome.Redirected _ -> ClientOperation.Result.REFUSED;
+            case Refusal _, Outcome.Redirected _ -> ClientOperation.Result.REFUSED;
         };
     }
 

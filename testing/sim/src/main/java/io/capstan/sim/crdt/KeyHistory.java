@@ -1,7 +1,9 @@
 package io.capstan.sim.crdt;
 
 import io.capstan.core.crdt.CrdtValue;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +36,7 @@ final class KeyHistory {
         final SortedSet<String> removed;
 
         /// Null while it is pending.
-        @Nullable Outcome outcome;
+        @Nullable NodeOutcome outcome;
 
         Update(int client, List<String> added, List<String> removed) {
             this.client = client;
@@ -47,7 +49,7 @@ final class KeyHistory {
         }
 
         boolean isRefused() {
-            return outcome instanceof Outcome.Refused;
+            return outcome instanceof Refusal;
         }
 
         @Override

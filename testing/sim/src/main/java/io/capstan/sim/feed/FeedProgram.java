@@ -14,8 +14,9 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.transaction.SimulatedPort;
@@ -151,7 +152,7 @@ final class FeedProgram {
                     .at(run.world().now() + pause().toNanos(), FeedProgram.this::start);
         }
 
-        private void failed(Outcome.Refused why) {
+        private void failed(Refusal why) {
             hasEnded = true;
             long lagMillis = session.clusterMillis() - follower.oldestTime().millis();
             if (why.code() == ErrorCode.FEED_BEHIND
@@ -166,7 +167,7 @@ final class FeedProgram {
         }
 
         @Override
-        public void submit(ClientRequest request, Consumer<Outcome> then) {
+        public void submit(ClientRequest request, Consumer<NodeOutcome> then) {
             FeedPoll poll = (FeedPoll) request.ask();
             Query small =
                     new FeedPoll(

@@ -11,9 +11,11 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
@@ -87,7 +89,7 @@ final class FeedWriter {
                 Requests.operation(List.of(), mutations),
                 outcome -> {
                     if (outcome instanceof Outcome.Done done) acknowledged(write, done.stamp());
-                    write.wasRefused = outcome instanceof Outcome.Refused;
+                    write.wasRefused = outcome instanceof Refusal;
                     then.accept(resultOf(outcome));
                 });
     }
@@ -129,7 +131,7 @@ final class FeedWriter {
                         },
                         TransactionFailure.class,
                         failure -> {
-                            write.wasRefused = failure.outcome() instanceof Outcome.Refused;
+                            write.wasRefused = failure.outcome() instanceof Refusal;
                             core.rollback();
                             end.accept(resultOf(failure.outcome()));
                         });
@@ -154,14 +156,14 @@ final class FeedWriter {
         return mutation;
     }
 
-    private void submit(KeyVersions key, Operation operation, Consumer<Outcome> then) {
+    private void submit(KeyVersions key, Operation operation, Consumer<NodeOutcome> then) {
         session.submit(
                 key.table.id(), ShardId.NONE, Consistency.LINEARIZABLE, operation, deadline, then);
     }
 
-    private static ClientOperation.Result resultOf(Outcome outcome) {
+    private static ClientOperation.Result resultOf(NodeOutcome outcome) {
         if (outcome instanceof Outcome.Done) return ClientOperation.Result.OK;
-        return outcome instanceof Outcome.Refused
+        return outcome instanceof Refusal
                 ? ClientOperation.Result.REFUSED
                 : ClientOperation.Result.UNKNOWN;
     }

@@ -2,7 +2,7 @@ package io.capstan.sim.invariant;
 
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.actor.ActorAddress;
@@ -38,7 +38,11 @@ public final class AgreementCheck {
     }
 
     public void applied(
-            ActorAddress replica, Position at, HybridTime stamp, Command command, Outcome outcome) {
+            ActorAddress replica,
+            Position at,
+            HybridTime stamp,
+            Command command,
+            NodeOutcome outcome) {
         if (command instanceof Command.Merge || !(at instanceof Position.LogIndex)) return;
         if (allowsLostEntries && !replica.shard().equals(ShardId.SYSTEM)) return;
         CommandDigests applied =
@@ -62,7 +66,7 @@ public final class AgreementCheck {
                             + " or with another outcome.");
     }
 
-    private static long digest(HybridTime stamp, Command command, Outcome outcome) {
+    private static long digest(HybridTime stamp, Command command, NodeOutcome outcome) {
         long who =
                 TraceDigest.combine(
                         command.tag().id().client().value(), command.tag().id().number());

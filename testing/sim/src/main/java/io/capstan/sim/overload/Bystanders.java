@@ -8,6 +8,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
@@ -137,17 +138,17 @@ final class Bystanders {
         return cluster.bystander(2);
     }
 
-    private void inTransaction(Operation step, Consumer<Outcome> then) {
+    private void inTransaction(Operation step, Consumer<NodeOutcome> then) {
         transacting().submit(LoadedCluster.request(flooded, step, DEADLINE), then);
     }
 
-    private void count(boolean isRead, Outcome outcome) {
+    private void count(boolean isRead, NodeOutcome outcome) {
         boolean isDone = outcome instanceof Outcome.Done;
         var result = isDone ? ClientOperation.Result.OK : ClientOperation.Result.UNKNOWN;
         run.counts().transactionEnded(isRead, result, loops > 1);
     }
 
-    private void ended(String what, Outcome outcome, Runnable next) {
+    private void ended(String what, NodeOutcome outcome, Runnable next) {
         count(false, outcome);
         if (mustSucceed && !(outcome instanceof Outcome.Done))
             run.violations()

@@ -5,6 +5,7 @@ import static io.capstan.sim.overload.LoadedCluster.SECOND;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import java.time.Duration;
 import java.util.function.BiConsumer;
@@ -17,13 +18,17 @@ final class Flood {
     private final LoadedCluster cluster;
     private final TableId table;
     private final int attempts;
-    private final BiConsumer<Bytes, Outcome> outcomes;
+    private final BiConsumer<Bytes, NodeOutcome> outcomes;
     private long sent;
     private long succeeded;
     private int pending;
     private int rateChanges;
 
-    Flood(LoadedCluster cluster, TableId table, int attempts, BiConsumer<Bytes, Outcome> outcomes) {
+    Flood(
+            LoadedCluster cluster,
+            TableId table,
+            int attempts,
+            BiConsumer<Bytes, NodeOutcome> outcomes) {
         this.cluster = cluster;
         this.table = table;
         this.attempts = attempts;

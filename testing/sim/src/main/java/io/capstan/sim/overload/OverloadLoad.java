@@ -7,7 +7,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.overload.OverloadPlan.Mark;
 import io.capstan.sim.simulation.ExternalWorkload;
@@ -103,9 +105,9 @@ final class OverloadLoad implements ClientLoad {
         cluster.after(forNanos, bystanders()::stop);
     }
 
-    private void putEnded(Bytes key, Outcome outcome) {
+    private void putEnded(Bytes key, NodeOutcome outcome) {
         written.add(key, outcome);
-        if (outcome instanceof Outcome.Refused refused) {
+        if (outcome instanceof Refusal refused) {
             if (refused.code() == ErrorCode.OVERLOADED) run.marks().accept(Mark.WRITE_SHED);
             if (refused.code() == ErrorCode.RATE_LIMITED)
                 run.marks().accept(Mark.RATE_LIMIT_REACHED);

@@ -2,8 +2,10 @@ package io.capstan.sim.overload;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.sim.invariant.ViolationCollector;
@@ -18,11 +20,11 @@ final class WrittenKeys {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final SortedSet<Bytes> acknowledged = new TreeSet<>();
-    private final SortedMap<Bytes, Outcome.Refused> refused = new TreeMap<>();
+    private final SortedMap<Bytes, Refusal> refused = new TreeMap<>();
 
-    void add(Bytes key, Outcome outcome) {
+    void add(Bytes key, NodeOutcome outcome) {
         if (outcome instanceof Outcome.Done) acknowledged.add(key);
-        if (outcome instanceof Outcome.Refused refusal) refused.put(key, refusal);
+        if (outcome instanceof Refusal refusal) refused.put(key, refusal);
     }
 
     /// Scans the table from `after` on. No put may be running.

@@ -14,10 +14,12 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.transaction.LockMode;
@@ -55,7 +57,7 @@ final class ListClient {
         deadline = Duration.ofMillis(run.config().workload().deadlineMillis());
     }
 
-    void append(ListHistory list, long number, Consumer<Outcome> then) {
+    void append(ListHistory list, long number, Consumer<NodeOutcome> then) {
         int kind = random.chance(0.25) ? ListPrograms.APPEND_IF_EVEN : ListPrograms.APPEND;
         long before = list.knownLength();
         ProgramCall call =
@@ -64,7 +66,7 @@ final class ListClient {
         write(list, number, call, output -> list.appended(number, output.longAt(0), before), then);
     }
 
-    void appendLater(ListHistory list, long number, Consumer<Outcome> then) {
+    void appendLater(ListHistory list, long number, Consumer<NodeOutcome> then) {
         ProgramCall call =
                 ListPrograms.call(
                         ListPrograms.APPEND_LATER,
@@ -74,7 +76,7 @@ final class ListClient {
         write(list, number, call, output -> list.deadlineSet(number, output.longAt(0)), then);
     }
 
-    void cancel(ListHistory list, long number, Consumer<Outcome> then) {
+    void cancel(ListHistory list, long number, Consumer<NodeOutcome> then) {
         ProgramCall call = ListPrograms.call(ListPrograms.CANCEL, list.partition, number, 0);
         submit(
                 new Command.Program(Requests.UNNUMBERED, call),
@@ -91,13 +93,13 @@ final class ListClient {
             long number,
             ProgramCall call,
             Consumer<Bytes> onOutput,
-            Consumer<Outcome> then) {
+            Consumer<NodeOutcome> then) {
         submit(
                 new Command.Program(Requests.UNNUMBERED, call),
                 onOutput,
                 outcome -> {
                     if (outcome instanceof Outcome.Unknown) list.isUnknown(number);
-                    if (outcome instanceof Outcome.Refused refused) {
+                    if (outcome instanceof Refusal refused) {
                         list.hadNoEffect(number);
                         if (refused.code() == ErrorCode.MALFORMED)
                             run.marks().accept(ProgramsPlan.Mark.PROGRAM_FAILED);
@@ -106,7 +108,7 @@ final class ListClient {
                 });
     }
 
-    void read(ListHistory list, boolean waits, Consumer<Outcome> then) {
+    void read(ListHistory list, boolean waits, Consumer<NodeOutcome> then) {
         long before = list.knownLength();
         long wanted = waits ? before + 1 : 0;
         ProgramCall call =
@@ -125,7 +127,7 @@ final class ListClient {
                 then);
     }
 
-    private void submit(Operation operation, Consumer<Bytes> onOutput, Consumer<Outcome> then) {
+    private void submit(Operation operation, Consumer<Bytes> onOutput, Consumer<NodeOutcome> then) {
         session.submit(
                 table.id(),
                 ShardId.NONE,
@@ -175,7 +177,7 @@ final class ListClient {
                         },
                         TransactionFailure.class,
                         failure -> {
-                            if (failure.outcome() instanceof Outcome.Refused)
+                            if (failure.outcome() instanceof Refusal)
                                 lists.forEach(list -> list.hadNoEffect(number));
                             core.rollback();
                             end.accept(resultOf(failure.outcome()));
@@ -205,9 +207,9 @@ final class ListClient {
         });
     }
 
-    static ClientOperation.Result resultOf(Outcome outcome) {
+    static ClientOperation.Result resultOf(NodeOutcome outcome) {
         if (outcome instanceof Outcome.Done) return ClientOperation.Result.OK;
-        return outcome instanceof Outcome.Refused
+        return outcome instanceof Refusal
                 ? ClientOperation.Result.REFUSED
                 : ClientOperation.Result.UNKNOWN;
     }

@@ -7,6 +7,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.sim.simulation.ExternalWorkload;
@@ -105,7 +106,7 @@ final class ProgramLoad implements ClientLoad {
     private void act(
             ListHistory list, long number, boolean reads, Consumer<ClientOperation.Result> then) {
         ListClient client = random.pick(clients);
-        Consumer<Outcome> ended = outcome -> then.accept(ListClient.resultOf(outcome));
+        Consumer<NodeOutcome> ended = outcome -> then.accept(ListClient.resultOf(outcome));
         if (reads) client.read(list, random.chance(0.4), ended);
         else if (random.chance(0.3))
             client.transact(Stream.of(list, random.pick(lists)).distinct().toList(), number, then);

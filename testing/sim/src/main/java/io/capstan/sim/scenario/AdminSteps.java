@@ -5,7 +5,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.recording.scenario.ScenarioRequest;
@@ -40,7 +40,7 @@ final class AdminSteps {
         return name + " does not lead";
     }
 
-    Outcome transfer(String name) {
+    NodeOutcome transfer(String name) {
         return clients.await(
                 "",
                 shard.table(),

@@ -6,6 +6,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -51,7 +52,7 @@ final class BoundsSteps {
     /// Waits until the catalog shows the change.
     private List<String> change(AdminOperation operation) {
         List<String> before = shards();
-        Outcome outcome = ask(ShardId.NONE, operation);
+        NodeOutcome outcome = ask(ShardId.NONE, operation);
         if (!(outcome instanceof Outcome.Done))
             return List.of(ScenarioRequest.formatOutcome(outcome));
         for (int poll = 0; poll < MAX_POLLS && shards().equals(before); poll++)
@@ -61,7 +62,7 @@ final class BoundsSteps {
 
     private List<ShardDescriptor> inCatalog() {
         Bytes prefix = CatalogKeys.SHARDS;
-        Outcome outcome =
+        NodeOutcome outcome =
                 ask(
                         ShardId.SYSTEM,
                         new Query.Scan(prefix, prefix.prefixEnd(), Query.MAX_ROWS, Bytes.EMPTY));
@@ -75,7 +76,7 @@ final class BoundsSteps {
                 .toList();
     }
 
-    private Outcome ask(ShardId named, Operation operation) {
+    private NodeOutcome ask(ShardId named, Operation operation) {
         return clients.await(
                 "", TableId.SYSTEM, named, Consistency.LINEARIZABLE, operation, PATIENCE);
     }

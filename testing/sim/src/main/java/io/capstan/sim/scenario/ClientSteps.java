@@ -4,6 +4,7 @@ import io.capstan.client.ClientRequest;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.trace.TraceContext;
@@ -30,7 +31,7 @@ final class ClientSteps {
     private final ShardView shard;
     private final ScenarioLoad load;
     private final OperationLog operationLog = new OperationLog();
-    private final Map<String, Optional<Outcome>> background = new TreeMap<>();
+    private final Map<String, Optional<NodeOutcome>> background = new TreeMap<>();
 
     ClientSteps(ScenarioWorld world, ShardView shard) {
         this.world = world;
@@ -44,7 +45,7 @@ final class ClientSteps {
 
     String request(String verb, CommandArguments words) {
         ScenarioRequest request = ScenarioRequest.of(verb, words);
-        List<Outcome> answer = new ArrayList<>();
+        List<NodeOutcome> answer = new ArrayList<>();
         submit(request.process(), request, answer::add);
         world.world().runUntil(() -> !answer.isEmpty(), request.timeout().toNanos() + GRACE_NANOS);
         return answer.isEmpty() ? "no answer" : request.format(answer.getFirst());
@@ -57,7 +58,7 @@ final class ClientSteps {
         submit(request.process(), request, outcome -> background.put(name, Optional.of(outcome)));
     }
 
-    private void submit(String who, ScenarioRequest request, Consumer<Outcome> then) {
+    private void submit(String who, ScenarioRequest request, Consumer<NodeOutcome> then) {
         operationLog.invoked(who, request, world.world().now());
         ClientRequest errand =
                 new ClientRequest(
@@ -117,18 +118,18 @@ final class ClientSteps {
         return outcome(name).map(ScenarioRequest::formatOutcome).orElse("still waiting");
     }
 
-    private Optional<Outcome> outcome(String name) {
+    private Optional<NodeOutcome> outcome(String name) {
         return background.getOrDefault(name, Optional.empty());
     }
 
-    Outcome await(
+    NodeOutcome await(
             String at,
             TableId table,
             ShardId shard,
             Consistency level,
             Operation operation,
             Duration patience) {
-        List<Outcome> answer = new ArrayList<>();
+        List<NodeOutcome> answer = new ArrayList<>();
         world.clientAt(at).submit(table, shard, level, operation, patience, answer::add);
         world.world().runUntil(() -> !answer.isEmpty(), patience.toNanos() + GRACE_NANOS);
         return answer.isEmpty() ? new Outcome.Unknown("no answer") : answer.getFirst();

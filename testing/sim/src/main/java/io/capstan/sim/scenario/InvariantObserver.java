@@ -3,7 +3,7 @@ package io.capstan.sim.scenario;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.actor.Actor;
@@ -60,7 +60,11 @@ final class InvariantObserver implements WorldObserver, HostObserver, VirtualTim
 
     @Override
     public void commandApplied(
-            ActorAddress replica, Position at, HybridTime stamp, Command command, Outcome outcome) {
+            ActorAddress replica,
+            Position at,
+            HybridTime stamp,
+            Command command,
+            NodeOutcome outcome) {
         agreement.applied(replica, at, stamp, command, outcome);
     }
 

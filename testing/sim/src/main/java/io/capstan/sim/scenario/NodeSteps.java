@@ -5,6 +5,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.Protocols;
@@ -56,7 +57,7 @@ record NodeSteps(ScenarioWorld world, ClientSteps clients) {
     }
 
     private String run(CommandArguments words, AdminOperation operation) {
-        Outcome outcome =
+        NodeOutcome outcome =
                 clients.await(
                         words.takeOption("at").orElse(""),
                         TableId.SYSTEM,

@@ -5,6 +5,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.node.Protocols;
 import io.capstan.recording.scenario.CommandArguments;
@@ -179,7 +180,7 @@ public final class ScenarioInterpreter {
         cluster = founded;
         words.option("without").ifPresent(founded.world::crashAfterBootstrap);
         if (new TableSpec("kv", policy).needsNewVersion()) founded.world.awaitNewestVersion();
-        Outcome made =
+        NodeOutcome made =
                 founded.clients.await(
                         "",
                         new TableId(1),

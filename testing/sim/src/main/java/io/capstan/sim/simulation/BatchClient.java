@@ -9,9 +9,11 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
@@ -135,7 +137,7 @@ final class BatchClient {
                     .at(run.world().now() + random.below(10_000_000), session::switchNode);
     }
 
-    private void written(Outcome outcome, long number, boolean mustFail) {
+    private void written(NodeOutcome outcome, long number, boolean mustFail) {
         if (outcome instanceof Outcome.Unknown && !mustFail) sent = number;
         if (!(outcome instanceof Outcome.Done done)) {
             failed(outcome);
@@ -230,8 +232,8 @@ final class BatchClient {
                 });
     }
 
-    private void failed(Outcome outcome) {
-        if (outcome instanceof Outcome.Refused refused
+    private void failed(NodeOutcome outcome) {
+        if (outcome instanceof Refusal refused
                 && refused.code().retry() == ErrorCode.Retry.NEVER
                 && !OF_FAULTS.contains(refused.code()))
             report(
@@ -240,7 +242,7 @@ final class BatchClient {
         busy = false;
     }
 
-    private void submit(Consistency level, Operation operation, Consumer<Outcome> then) {
+    private void submit(Consistency level, Operation operation, Consumer<NodeOutcome> then) {
         session.submit(
                 run.table(),
                 ShardId.NONE,

@@ -8,7 +8,7 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.catalog.TableRow;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
@@ -57,7 +57,7 @@ final class CatalogCopy {
             ShardDescriptor shard = ShardDescriptorCodec.INSTANCE.decode(row.value());
             shards.put(shard.shard(), shard);
         } else if (CatalogKeys.isTable(row.key())) {
-            TableEntry table = TableEntryCodec.INSTANCE.decode(row.value());
+            TableEntry table = TableRow.decode(row.value()).entry();
             tables.put(table.name(), table.id());
             if (!table.id().equals(TableId.SYSTEM)) policies.put(table.id(), table.policy());
         } else if (CatalogKeys.isPolicyChange(row.key())) {

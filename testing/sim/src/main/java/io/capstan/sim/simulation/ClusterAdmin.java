@@ -1,7 +1,7 @@
 package io.capstan.sim.simulation;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;

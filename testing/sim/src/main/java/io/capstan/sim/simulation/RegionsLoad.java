@@ -11,9 +11,11 @@ import io.capstan.core.locality.Locality;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Result;
 import io.capstan.recording.operation.ClientOperation;
@@ -196,9 +198,8 @@ final class RegionsLoad implements ClientLoad {
                 });
     }
 
-    private void failed(Region region, Outcome outcome) {
-        if (outcome instanceof Outcome.Refused refused
-                && refused.code() == ErrorCode.LEVEL_UNAVAILABLE)
+    private void failed(Region region, NodeOutcome outcome) {
+        if (outcome instanceof Refusal refused && refused.code() == ErrorCode.LEVEL_UNAVAILABLE)
             run.marks().accept(Mark.REGION_WITHOUT_A_REPLICA);
         else if (isolated)
             run.violations()

@@ -8,7 +8,9 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.sim.fault.Fault;
@@ -249,8 +251,8 @@ final class Resharding {
     }
 
     /// Counts what a command has met in a replica's log.
-    static void commandApplied(ShardId shard, Outcome outcome, RunCounters counters) {
-        if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.SHARD_MOVED)
+    static void commandApplied(ShardId shard, NodeOutcome outcome, RunCounters counters) {
+        if (outcome instanceof Refusal refused && refused.code() == ErrorCode.SHARD_MOVED)
             counters.markReached(ReshardMark.COMMAND_MET_NEW_BOUNDS);
         else if (outcome instanceof Outcome.Done answer && !answer.shard().equals(shard))
             counters.markReached(ReshardMark.RETRY_FOUND_INHERITED_RECORD);

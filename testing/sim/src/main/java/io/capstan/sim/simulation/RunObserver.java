@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.actor.Actor;
@@ -186,7 +186,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
                 Position at,
                 HybridTime stamp,
                 Command command,
-                Outcome outcome) {
+                NodeOutcome outcome) {
             if (agreement.isPresent())
                 agreement.get().applied(replica, at, stamp, command, outcome);
             if (commits.isPresent()) commits.get().applied(replica, command);

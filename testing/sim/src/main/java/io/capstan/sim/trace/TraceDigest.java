@@ -2,7 +2,9 @@ package io.capstan.sim.trace;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.RequestId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.Position;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.actor.Liveness;
@@ -72,11 +74,11 @@ public final class TraceDigest {
         };
     }
 
-    public static long of(Outcome outcome) {
+    public static long of(NodeOutcome outcome) {
         return switch (outcome) {
             case Outcome.Done done ->
                     combine(combine(1, of(done.position().position())), done.stamp().value());
-            case Outcome.Refused refused -> combine(2, refused.code().number());
+            case Refusal refused -> combine(2, refused.code().number());
             case Outcome.Redirected to -> combine(3, to.leader().value());
             case Outcome.Unknown _ -> 4;
         };

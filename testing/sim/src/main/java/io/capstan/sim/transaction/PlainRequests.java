@@ -8,6 +8,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
@@ -96,7 +97,7 @@ record PlainRequests(SimulatedPort port, TransactionRecorder recorder) {
                                 }));
     }
 
-    private void record(KeyGroup group, long invoked, Outcome outcome, Step step) {
+    private void record(KeyGroup group, long invoked, NodeOutcome outcome, Step step) {
         recorder.record(
                 group.program(),
                 recorder.span(
@@ -107,7 +108,7 @@ record PlainRequests(SimulatedPort port, TransactionRecorder recorder) {
     }
 
     private void submit(
-            TableKey key, Consistency level, Operation operation, Consumer<Outcome> then) {
+            TableKey key, Consistency level, Operation operation, Consumer<NodeOutcome> then) {
         port.client()
                 .submit(
                         key.table().id(),
@@ -119,7 +120,7 @@ record PlainRequests(SimulatedPort port, TransactionRecorder recorder) {
     }
 
     /// Empty if the read failed; no bytes if there is no row.
-    private static Optional<Bytes> valueOf(Outcome outcome) {
+    private static Optional<Bytes> valueOf(NodeOutcome outcome) {
         if (!(outcome instanceof Outcome.Done done)
                 || !(done.result() instanceof Result.Rows found)) return Optional.empty();
         return Optional.of(found.rows().isEmpty() ? Bytes.EMPTY : found.rows().getFirst().value());

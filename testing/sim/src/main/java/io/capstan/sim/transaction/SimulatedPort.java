@@ -2,7 +2,7 @@ package io.capstan.sim.transaction;
 
 import io.capstan.client.ClientRequest;
 import io.capstan.client.transaction.TransactionPort;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.sim.workload.SimClient;
 import io.capstan.sim.world.World;
 import java.time.Duration;
@@ -20,7 +20,7 @@ public record SimulatedPort(
     }
 
     @Override
-    public void submit(ClientRequest request, Consumer<Outcome> then) {
+    public void submit(ClientRequest request, Consumer<NodeOutcome> then) {
         if (!isDead.getAsBoolean())
             client.submit(request, outcome -> runIfAlive(() -> then.accept(outcome)));
     }

@@ -5,6 +5,7 @@ import io.capstan.checker.history.OperationSpan;
 import io.capstan.checker.transaction.IsolationLevel;
 import io.capstan.checker.transaction.Step;
 import io.capstan.checker.transaction.Transaction;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.transaction.Isolation;
@@ -58,7 +59,7 @@ final class TransactionRecorder {
                 isChecked);
     }
 
-    static OperationOutcome outcomeOf(Outcome outcome) {
+    static OperationOutcome outcomeOf(NodeOutcome outcome) {
         if (outcome instanceof Outcome.Done done)
             return done.result() instanceof Result.ConditionFailed
                     ? OperationOutcome.FAIL

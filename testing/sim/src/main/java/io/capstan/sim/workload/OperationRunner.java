@@ -11,8 +11,10 @@ import io.capstan.core.policy.Guarantees;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.FeedPage;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
@@ -168,7 +170,7 @@ public final class OperationRunner {
         private final ReplicaCount replies;
         private final Runnable done;
         private Optional<ClientOperation> operation = Optional.empty();
-        private Optional<Outcome> early = Optional.empty();
+        private Optional<NodeOutcome> early = Optional.empty();
 
         FollowingWrite(
                 int client,
@@ -206,7 +208,7 @@ public final class OperationRunner {
             early.ifPresent(outcome -> completed(begun, outcome, done));
         }
 
-        void answered(Outcome outcome) {
+        void answered(NodeOutcome outcome) {
             if (operation.isPresent()) completed(operation.get(), outcome, done);
             else early = Optional.of(outcome);
         }
@@ -254,14 +256,14 @@ public final class OperationRunner {
         return blank < 0 ? text : text.substring(0, blank);
     }
 
-    private void completed(ClientOperation operation, Outcome outcome, Runnable done) {
-        if (outcome instanceof Outcome.Refused refused) operation.refusedWith(refused.code());
+    private void completed(ClientOperation operation, NodeOutcome outcome, Runnable done) {
+        if (outcome instanceof Refusal refused) operation.refusedWith(refused.code());
         switch (outcome) {
             case Outcome.Done answer -> {
                 operation.answeredBy(answer.shard(), answer.evidence().answered());
                 recordResult(operation, answer.result(), answer.stamp());
             }
-            case Outcome.Refused _, Outcome.Redirected _ ->
+            case Refusal _, Outcome.Redirected _ ->
                     operation.complete(ClientOperation.Result.REFUSED, world.now());
             case Outcome.Unknown _ -> {
                 operation.complete(ClientOperation.Result.UNKNOWN, world.now());

@@ -3,9 +3,9 @@ package io.capstan.sim.workload;
 import io.capstan.client.ClientCore;
 import io.capstan.client.ClientOptions;
 import io.capstan.client.ClientRequest;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.LinkChange;
 import io.capstan.client.OutboundFrame;
-import io.capstan.client.RequestResult;
 import io.capstan.client.Requester;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
@@ -16,8 +16,8 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.port.Entropy;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.sim.clock.SimClock;
 import io.capstan.sim.world.Endpoint;
@@ -38,7 +38,7 @@ public final class SimClient implements Endpoint {
     private final List<NodeId> contacts;
     private final ClientCore core;
     private final SimClock clock;
-    private final Map<Long, Consumer<Outcome>> callbacks = new TreeMap<>();
+    private final Map<Long, Consumer<NodeOutcome>> callbacks = new TreeMap<>();
     private long timerAt = Long.MAX_VALUE;
     private boolean draining;
 
@@ -126,7 +126,7 @@ public final class SimClient implements Endpoint {
             Consistency level,
             Operation operation,
             Duration deadline,
-            Consumer<Outcome> finished) {
+            Consumer<NodeOutcome> finished) {
         submit(
                 new ClientRequest(
                         table, shard, List.of(level), operation, TraceContext.NONE, deadline),
@@ -134,11 +134,11 @@ public final class SimClient implements Endpoint {
     }
 
     /// Sends a request; `finished` receives the outcome once.
-    public void submit(ClientRequest errand, Consumer<Outcome> finished) {
+    public void submit(ClientRequest errand, Consumer<NodeOutcome> finished) {
         submit(errand, Requester.FOREGROUND, finished);
     }
 
-    public void submit(ClientRequest errand, Requester requester, Consumer<Outcome> finished) {
+    public void submit(ClientRequest errand, Requester requester, Consumer<NodeOutcome> finished) {
         long ticket = core.submit(clock.monotonicNanos(), clock.wallMillis(), errand, requester);
         callbacks.put(ticket, finished);
         drain();
@@ -160,7 +160,7 @@ public final class SimClient implements Endpoint {
     private void drain() {
         if (draining) return;
         draining = true;
-        List<RequestResult> done = core.drainResults();
+        List<FinishedRequest> done = core.drainResults();
         while (!done.isEmpty()) {
             done.forEach(this::finish);
             done = core.drainResults();
@@ -173,7 +173,7 @@ public final class SimClient implements Endpoint {
         armTimer();
     }
 
-    private void finish(RequestResult finished) {
+    private void finish(FinishedRequest finished) {
         Objects.requireNonNull(callbacks.remove(finished.ticket()), "a request finished twice")
                 .accept(finished.outcome());
     }

@@ -22,8 +22,10 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -48,7 +50,7 @@ class AttestedAnswersTest {
     private final FourVoters cluster = new FourVoters();
 
     private List<String> read(Consistency level, Query query) {
-        Outcome outcome = cluster.run(level, query);
+        NodeOutcome outcome = cluster.run(level, query);
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
         List<Row> rows = ((Result.Rows) ((Outcome.Done) outcome).result()).rows();
         return rows.stream().map(row -> row.key() + "=" + row.value()).toList();
@@ -75,16 +77,16 @@ class AttestedAnswersTest {
                 .toList();
     }
 
-    private void contactReports(UnaryOperator<Outcome> forgery) {
+    private void contactReports(UnaryOperator<NodeOutcome> forgery) {
         cluster.envelopesOfContact =
                 envelope -> {
                     if (envelope.kind() != Envelope.OUTCOME) return List.of(envelope);
-                    var real = MessageSender.decodeOutcome(envelope.body());
+                    var real = MessageSender.decodeOutcome(envelope);
                     return List.of(outcomeEnvelope(real.id(), forgery.apply(real.outcome())));
                 };
     }
 
-    private static Outcome withoutRows(Outcome outcome) {
+    private static NodeOutcome withoutRows(NodeOutcome outcome) {
         return outcome instanceof Outcome.Done done
                 ? done.withResult(new Result.Rows(List.of(), Bytes.EMPTY))
                 : outcome;
@@ -185,7 +187,7 @@ class AttestedAnswersTest {
     @Test
     void aContactCannotRefuseAWriteThatItHasPassedOn() {
         cluster.withClientKey().run(Consistency.LINEARIZABLE, GET);
-        contactReports(_ -> new Outcome.Refused(ErrorCode.PERMISSION_DENIED, "a lie"));
+        contactReports(_ -> new Refusal(ErrorCode.PERMISSION_DENIED, "a lie"));
 
         assertThat(cluster.run(Consistency.LINEARIZABLE, PUT)).isInstanceOf(Outcome.Done.class);
     }
@@ -201,7 +203,7 @@ class AttestedAnswersTest {
 
         assertThat(cluster.withClientKey().run(Consistency.LINEARIZABLE, twoShards))
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Refusal.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.SEVERAL_SHARDS));
     }
 
@@ -241,7 +243,7 @@ class AttestedAnswersTest {
     void aContactCannotConfirmItsRefusalOverALink() {
         cluster.withClientKey().run(Consistency.LINEARIZABLE, GET);
         cluster.linkOfContact = Optional.of(new NodeId(99));
-        contactReports(_ -> new Outcome.Refused(ErrorCode.KEY_TOO_LARGE, "a lie"));
+        contactReports(_ -> new Refusal(ErrorCode.KEY_TOO_LARGE, "a lie"));
         assertThat(cluster.run(Consistency.LINEARIZABLE, PUT)).isInstanceOf(Outcome.Done.class);
     }
 

@@ -2,12 +2,12 @@ package io.capstan.sim.byzantine;
 
 import io.capstan.client.ClientCore;
 import io.capstan.client.ClientOptions;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.OutboundFrame;
-import io.capstan.client.RequestResult;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.TablePolicy;
@@ -24,6 +24,7 @@ import io.capstan.core.keys.PrivateKeys;
 import io.capstan.core.keys.PublicKeys;
 import io.capstan.core.port.Network;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -78,7 +79,7 @@ final class FourVoters {
             NODES.stream().map(node -> new PrivateKeys(Bytes.ofLong(node.value()))).toList();
 
     /// What the replica on a node answers; empty for silence.
-    BiFunction<NodeId, Request, Optional<Outcome>> replicas =
+    BiFunction<NodeId, Request, Optional<NodeOutcome>> replicas =
             (_, request) -> Optional.of(truth(request));
 
     /// What the first contact makes of a request, and of an envelope for the client.
@@ -136,11 +137,11 @@ final class FourVoters {
     }
 
     /// Each shard has one row.
-    static Outcome truth(Request request) {
+    static NodeOutcome truth(Request request) {
         return answer(request, "true", 5);
     }
 
-    static Outcome answer(Request request, String value, long index) {
+    static NodeOutcome answer(Request request, String value, long index) {
         HybridTime stamp = HybridTime.ofMillis(1);
         Row row =
                 new Row(
@@ -160,7 +161,7 @@ final class FourVoters {
         return this;
     }
 
-    Outcome run(Consistency level, Operation operation) {
+    NodeOutcome run(Consistency level, Operation operation) {
         client.submit(millis * 1_000_000, millis, TABLE, level, operation, Duration.ofSeconds(5));
         while (true) {
             client.drainFrames().forEach(frame -> network.add(() -> fromClient(frame)));
@@ -168,7 +169,7 @@ final class FourVoters {
                 network.remove().run();
                 continue;
             }
-            List<RequestResult> results = client.drainResults();
+            List<FinishedRequest> results = client.drainResults();
             if (!results.isEmpty()) return results.getFirst().outcome();
             millis += 10;
             client.elapsed(millis * 1_000_000);
@@ -192,7 +193,7 @@ final class FourVoters {
                 millis * 1_000_000, TimeInterval.around(millis, 0), HybridTime.ofMillis(millis));
     }
 
-    static Envelope outcomeEnvelope(RequestId id, Outcome outcome) {
+    static Envelope outcomeEnvelope(RequestId id, NodeOutcome outcome) {
         Bytes body =
                 RequestIdCodec.INSTANCE.encode(id).concat(OutcomeCodec.INSTANCE.encode(outcome));
         return Envelope.ofNode(Envelope.OUTCOME, body);
@@ -263,7 +264,7 @@ final class FourVoters {
         }
 
         @Override
-        public void deliver(NodeId origin, RequestId request, Outcome outcome) {
+        public void deliver(NodeId origin, RequestId request, NodeOutcome outcome) {
             send(origin, outcomeEnvelope(request, outcome));
         }
 
@@ -289,7 +290,7 @@ final class FourVoters {
         public void served(Request request, long tag, ShardDescriptor shard, NodeId node) {}
 
         @Override
-        public void finished(Request request, long begunNanos, Outcome outcome) {}
+        public void finished(Request request, long begunNanos, NodeOutcome outcome) {}
 
         @Override
         public void catalogIsStale() {}

@@ -14,6 +14,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
@@ -172,7 +173,7 @@ final class MemoryProgramsTest {
                         new Randomness(1),
                         ClientOptions.DEFAULT);
         var write = new Command.Program(Requests.UNNUMBERED, ObjectProgram.call(Step.WRITE, 2));
-        Consumer<Consumer<Outcome>> request =
+        Consumer<Consumer<NodeOutcome>> request =
                 then ->
                         client.submit(
                                 table,
@@ -182,7 +183,7 @@ final class MemoryProgramsTest {
                                 Duration.ofSeconds(30),
                                 then);
         assertThat(cluster.await(request)).isInstanceOf(Outcome.Done.class);
-        List<Outcome> outcomes = new ArrayList<>();
+        List<NodeOutcome> outcomes = new ArrayList<>();
         request.accept(outcomes::add);
         // The second write leaves an old version, once the leader has applied it.
 

@@ -10,7 +10,8 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.Cluster;
@@ -93,8 +94,8 @@ class GatewayClusterTest {
     void aGatewayNeitherAdoptsNorDropsAnotherTableOfItsName() {
         var creation = new AdminOperation.CreateTable("etcd.old", TablePolicy.DEFAULT);
         cluster.await(RequestFailure.outcomeOf(requests(1).administer(creation)));
-        Outcome adoption =
-                cluster.<Outcome>await(then ->
+        NodeOutcome adoption =
+                cluster.<NodeOutcome>await(then ->
                         requests(1)
                                 .ensureTable("etcd.old", Map.of("partitioning", "prefix"))
                                 .whenDone(
@@ -112,7 +113,7 @@ class GatewayClusterTest {
                         .table("etcd.old")
                         .orElseThrow();
         assertThat(cluster.await(RequestFailure.outcomeOf(requests(1).dropTable(old))))
-                .isInstanceOf(Outcome.Refused.class);
+                .isInstanceOf(Refusal.class);
     }
 
     @Test

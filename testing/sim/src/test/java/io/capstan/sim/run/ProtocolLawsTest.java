@@ -3,7 +3,7 @@ package io.capstan.sim.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;

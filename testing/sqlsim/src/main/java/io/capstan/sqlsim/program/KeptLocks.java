@@ -81,7 +81,7 @@ public final class KeptLocks implements Program {
                                     .toList());
             var transfer =
                     new AdminOperation.TransferLeadership(random.pick(shard.members()).replica());
-            if (client.submit(table, shard.shard(), Consistency.LINEARIZABLE, transfer)
+            if (client.send(table, shard.shard(), Consistency.LINEARIZABLE, transfer)
                             .toCompletableFuture()
                             .join()
                             .outcome()

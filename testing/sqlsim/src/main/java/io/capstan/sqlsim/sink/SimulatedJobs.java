@@ -8,7 +8,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.secret.SecretKeys;
 import io.capstan.node.control.JobLeases;
 import io.capstan.serving.job.StandingJobService;
@@ -72,13 +74,12 @@ public final class SimulatedJobs {
 
     /// Carries out a request, on a thread of the process.
     public void call(JobCall.Action action, String kind, String job, Bytes definition) {
-        Outcome outcome =
+        NodeOutcome outcome =
                 service.answer(
                         "root",
                         new JobCall(
                                 action, kind, job, process.randomLong(), definition, Bytes.EMPTY));
-        if (outcome instanceof Outcome.Refused refused)
-            throw CapstanException.refused(refused.code(), refused.message());
+        if (outcome instanceof Refusal refused) throw CapstanException.refused(refused);
         if (!(outcome instanceof Outcome.Done))
             throw CapstanException.refused(ErrorCode.NO_ANSWER, outcome.toString());
     }

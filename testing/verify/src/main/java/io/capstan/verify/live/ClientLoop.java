@@ -1,6 +1,6 @@
 package io.capstan.verify.live;
 
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Operation;
@@ -87,10 +87,8 @@ final class ClientLoop implements WorkloadClient {
         CapstanClient client = sessions.next();
         OperationRecorder.StartedOperation begun = recorder.begin(make);
         ClientOperation operation = begun.operation();
-        RequestResult finished =
-                client.submit(table, operation.level(), ask(operation))
-                        .toCompletableFuture()
-                        .join();
+        FinishedRequest finished =
+                client.send(table, operation.level(), ask(operation)).toCompletableFuture().join();
         recorder.end(begun, finished.outcome(), finished.attempts());
         if (finished.outcome() instanceof Outcome.Done done
                 && done.result() instanceof Result.Rows found)

@@ -1,8 +1,8 @@
 package io.capstan.verify.live;
 
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.recording.scenario.OperationLog;
 import io.capstan.recording.scenario.ScenarioRequest;
 import java.util.List;
@@ -24,11 +24,11 @@ final class LiveOperationLog {
     private final BlockingQueue<Runnable> answers = new LinkedBlockingQueue<>();
 
     /// Records the request, sends it, and calls `then` during a later [#pass].
-    CompletableFuture<RequestResult> record(
+    CompletableFuture<FinishedRequest> record(
             String process,
             ScenarioRequest request,
-            Supplier<CompletionStage<RequestResult>> send,
-            Consumer<Outcome> then) {
+            Supplier<CompletionStage<FinishedRequest>> send,
+            Consumer<NodeOutcome> then) {
         log.invoked(process, request, now());
         return send.get()
                 .thenApply(result -> {

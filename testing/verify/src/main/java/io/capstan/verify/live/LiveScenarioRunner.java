@@ -1,12 +1,12 @@
 package io.capstan.verify.live;
 
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.ProtocolRegistry;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.recording.scenario.CommandArguments;
 import io.capstan.recording.scenario.ScenarioLoad;
 import io.capstan.recording.scenario.ScenarioRequest;
@@ -42,7 +42,7 @@ final class LiveScenarioRunner implements AutoCloseable {
     private final Path folder;
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Map<String, CapstanClient> sessions = new TreeMap<>();
-    private final Map<String, CompletableFuture<RequestResult>> begun = new TreeMap<>();
+    private final Map<String, CompletableFuture<FinishedRequest>> begun = new TreeMap<>();
     private final LiveOperationLog operations = new LiveOperationLog();
     private @Nullable RunningCluster play;
 
@@ -143,12 +143,12 @@ final class LiveScenarioRunner implements AutoCloseable {
 
     // Requests
 
-    private CompletableFuture<RequestResult> submit(ScenarioRequest request) {
+    private CompletableFuture<FinishedRequest> submit(ScenarioRequest request) {
         return submit(request.process(), request, _ -> {});
     }
 
-    private CompletableFuture<RequestResult> submit(
-            String process, ScenarioRequest request, Consumer<Outcome> then) {
+    private CompletableFuture<FinishedRequest> submit(
+            String process, ScenarioRequest request, Consumer<NodeOutcome> then) {
         if (!request.session().isEmpty())
             throw new IllegalArgumentException(
                     "only the simulator supports sessions that change nodes");
@@ -157,7 +157,7 @@ final class LiveScenarioRunner implements AutoCloseable {
                 process,
                 request,
                 () ->
-                        client.submit(
+                        client.send(
                                 play().table,
                                 request.level(),
                                 request.replies(),
@@ -186,14 +186,14 @@ final class LiveScenarioRunner implements AutoCloseable {
         return contacts;
     }
 
-    private CompletableFuture<RequestResult> begunAs(String name) {
-        CompletableFuture<RequestResult> promise = begun.get(name);
+    private CompletableFuture<FinishedRequest> begunAs(String name) {
+        CompletableFuture<FinishedRequest> promise = begun.get(name);
         if (promise == null) throw new IllegalArgumentException("no request was begun as " + name);
         return promise;
     }
 
-    private static String answer(CompletableFuture<RequestResult> promise) {
-        Outcome outcome = promise.join().outcome();
+    private static String answer(CompletableFuture<FinishedRequest> promise) {
+        NodeOutcome outcome = promise.join().outcome();
         return ScenarioRequest.formatOutcome(outcome);
     }
 

@@ -1,6 +1,6 @@
 package io.capstan.verify.live;
 
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.RunHistory;
@@ -58,7 +58,7 @@ public final class OperationRecorder {
         }
     }
 
-    public void end(StartedOperation what, Outcome outcome, int attempts) {
+    public void end(StartedOperation what, NodeOutcome outcome, int attempts) {
         lock.lock();
         try {
             String reason = WorkloadRequests.applyOutcome(what.operation, outcome, now());

@@ -5,7 +5,9 @@ import io.capstan.checker.history.Value;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.RunHistory;
@@ -168,10 +170,10 @@ final class TransactionLoop implements WorkloadClient {
         return text.substring(0, Math.min(text.length(), MAX_SHOWN_CHARACTERS));
     }
 
-    private static Outcome outcomeOf(CapstanException failure) {
+    private static NodeOutcome outcomeOf(CapstanException failure) {
         String reason = String.valueOf(failure.getMessage()).replaceFirst("^[^:]*: ", "");
         return failure.code()
-                .<Outcome>map(code -> new Outcome.Refused(code, reason))
+                .<NodeOutcome>map(code -> new Refusal(code, reason))
                 .orElseGet(() -> new Outcome.Unknown(reason));
     }
 

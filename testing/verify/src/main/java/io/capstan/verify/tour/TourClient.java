@@ -1,6 +1,6 @@
 package io.capstan.verify.tour;
 
-import io.capstan.client.RequestResult;
+import io.capstan.client.FinishedRequest;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.consistency.Consistency;
@@ -87,7 +87,7 @@ final class TourClient implements AutoCloseable {
                         Optional.empty(),
                         Consistency.EVENTUAL,
                         begun);
-        RequestResult finished = send(operation);
+        FinishedRequest finished = send(operation);
         WorkloadRequests.applyOutcome(operation, finished.outcome(), table.recorder().now());
         return new ClientResult(operation, finished.outcome(), finished.elapsedNanos());
     }
@@ -100,7 +100,7 @@ final class TourClient implements AutoCloseable {
         OperationRecorder.StartedOperation begun =
                 recorder.begin(now -> operation(kind, row, value, level, now));
         ClientOperation operation = begun.operation();
-        RequestResult finished = send(operation);
+        FinishedRequest finished = send(operation);
         recorder.end(begun, finished.outcome(), finished.attempts());
         if (operation.result() == ClientOperation.Result.UNKNOWN || operation.wasToldOfLoss())
             process = recorder.newProcess();
@@ -118,8 +118,8 @@ final class TourClient implements AutoCloseable {
                 node, process, kind, table.name(), row, expected, value, level, nanos);
     }
 
-    private RequestResult send(ClientOperation operation) {
-        return session.submit(table.id(), operation.level(), WorkloadRequests.toRequest(operation))
+    private FinishedRequest send(ClientOperation operation) {
+        return session.send(table.id(), operation.level(), WorkloadRequests.toRequest(operation))
                 .toCompletableFuture()
                 .join();
     }

@@ -7,6 +7,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.HistorySlice;
@@ -92,7 +93,7 @@ class OperationGeneratorTest {
         chronicle.begin(refused);
         String why =
                 WorkloadRequests.applyOutcome(
-                        refused, new Outcome.Refused(ErrorCode.NO_QUORUM, "no majority"), 2);
+                        refused, new Refusal(ErrorCode.NO_QUORUM, "no majority"), 2);
         chronicle.end(0, why, 3);
         ClientOperation lost = script.livenessProbe(process, 3);
         chronicle.begin(lost);

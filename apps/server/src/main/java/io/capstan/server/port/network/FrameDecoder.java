@@ -2,7 +2,7 @@ package io.capstan.server.port.network;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.wire.ConnectionFrames;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.MalformedDataException;
@@ -77,7 +77,7 @@ final class FrameDecoder {
     }
 
     /// The refusal in such a frame; empty if it is another frame.
-    static Optional<Outcome.Refused> refusalNotice(Bytes frame) {
+    static Optional<Refusal> refusalNotice(Bytes frame) {
         return ConnectionFrames.refusalIn(frame);
     }
 

@@ -5,7 +5,7 @@ import io.capstan.client.net.LocalNode;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Network.Priority;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.MalformedDataException;
@@ -256,7 +256,7 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
     }
 
     private Optional<NodeId> senderUnlessRefused(SocketAddress peer, Bytes frame) {
-        Optional<Outcome.Refused> refused = FrameDecoder.refusalNotice(frame);
+        Optional<Refusal> refused = FrameDecoder.refusalNotice(frame);
         if (refused.isPresent()) {
             refusals.refusedBy(peer, refused.get());
             return Optional.empty();

@@ -1,6 +1,6 @@
 package io.capstan.server.port.network;
 
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.net.SocketAddress;
 
 /// Is notified of connections that a port refused or closed. Called from the ports' threads; must
@@ -10,5 +10,5 @@ public interface RefusalListener {
     void refused(String port, SocketAddress from, RefusalReason why, String words);
 
     /// A peer refuses this node's frames, for this reason.
-    void refusedBy(SocketAddress peer, Outcome.Refused why);
+    void refusedBy(SocketAddress peer, Refusal why);
 }

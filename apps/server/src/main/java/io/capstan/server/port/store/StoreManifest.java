@@ -2,6 +2,7 @@ package io.capstan.server.port.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.server.compat.StoreRequirement;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -24,12 +25,12 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /// Reads and changes RocksDB's list of table files while the store is closed.
-final class StoreManifest {
+public final class StoreManifest {
     static {
         RocksLibrary.load();
     }
 
-    static final String CURRENT = "CURRENT";
+    public static final String CURRENT = "CURRENT";
 
     // A manifest is a log of edits. A record has a masked CRC32C, a length and a type, and stays
     // within a block.

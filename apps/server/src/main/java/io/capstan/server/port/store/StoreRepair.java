@@ -1,6 +1,7 @@
 package io.capstan.server.port.store;
 
 import io.capstan.core.shard.KeyRange;
+import io.capstan.server.compat.StoreRequirement;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.disk.FileDisk;

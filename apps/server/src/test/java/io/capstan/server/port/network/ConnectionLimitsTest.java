@@ -6,7 +6,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Network.Priority;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.wire.FrameCodec;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -81,13 +81,13 @@ class ConnectionLimitsTest {
     }
 
     /// The refusal that the node sends before it closes the connection.
-    private static Outcome.Refused lastRefusal(Socket socket) throws IOException {
+    private static Refusal lastRefusal(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         byte[] head = in.readNBytes(6);
         byte[] frame = new byte[Bytes.wrap(head).intAt(FrameCodec.LENGTH_AT)];
         System.arraycopy(head, 0, frame, 0, head.length);
         in.readFully(frame, head.length, frame.length - head.length);
-        Optional<Outcome.Refused> word = FrameDecoder.refusalNotice(Bytes.wrap(frame));
+        Optional<Refusal> word = FrameDecoder.refusalNotice(Bytes.wrap(frame));
         assertThat(in.read()).as("the end of the connection").isEqualTo(-1);
         return word.orElseThrow();
     }
@@ -113,7 +113,7 @@ class ConnectionLimitsTest {
 
     @Test
     void aVersionMismatchNamesBothVersions() throws Exception {
-        Outcome.Refused word = lastRefusal(send(listen(ConnectionLimits.DEFAULT), frameWith(0, 9)));
+        Refusal word = lastRefusal(send(listen(ConnectionLimits.DEFAULT), frameWith(0, 9)));
         assertThat(word.code()).isEqualTo(ErrorCode.INCOMPATIBLE_VERSION);
         assertThat(word.message()).contains("version 9", "version " + FrameCodec.VERSION);
         assertThat(refused.next()).isEqualTo("version");
@@ -123,7 +123,7 @@ class ConnectionLimitsTest {
     void anOversizeFrameIsRefusedByItsHeader() throws Exception {
         int port = listen(ConnectionLimits.DEFAULT);
         for (int first : List.of(0x7f, 0xff, 0x01)) {
-            Outcome.Refused word = lastRefusal(send(port, frameWith(FrameCodec.LENGTH_AT, first)));
+            Refusal word = lastRefusal(send(port, frameWith(FrameCodec.LENGTH_AT, first)));
             assertThat(word.code()).isEqualTo(ErrorCode.VALUE_TOO_LARGE);
             assertThat(word.message()).contains("the limit is " + FrameCodec.MAX_FRAME_BYTES);
             assertThat(refused.next()).isEqualTo("oversize");
@@ -144,7 +144,7 @@ class ConnectionLimitsTest {
     void garbageAfterAFrameIsRefusedAndTheFrameAccepted() throws Exception {
         byte[] both =
                 TestFrames.frame(CLIENT, 10).concat(Bytes.utf8("and now for nothing")).toArray();
-        Outcome.Refused word = lastRefusal(send(listen(ConnectionLimits.DEFAULT), both));
+        Refusal word = lastRefusal(send(listen(ConnectionLimits.DEFAULT), both));
         assertThat(word.code()).isEqualTo(ErrorCode.INCOMPATIBLE_VERSION);
         assertThat(nextSender()).isEqualTo(CLIENT);
     }
@@ -188,7 +188,7 @@ class ConnectionLimitsTest {
         LockSupport.parkNanos(ConnectionLimits.MIN_IDLE.toNanos() + 100_000_000L);
         Socket served = send(port, TestFrames.frame(CLIENT, 10).toArray());
         assertThat(nextSender()).isEqualTo(CLIENT);
-        Outcome.Refused word = lastRefusal(newestIdle);
+        Refusal word = lastRefusal(newestIdle);
         assertThat(word.code()).isEqualTo(ErrorCode.OVERLOADED);
         assertThat(word.message()).contains("3 silent connections");
         assertThat(List.of(oldest, second, served)).noneMatch(Socket::isClosed);
@@ -241,7 +241,7 @@ class ConnectionLimitsTest {
         Socket first = send(port, most);
         until(() -> network.partialFrameBytes() >= (2 << 20));
         Socket _ = send(port, most);
-        Outcome.Refused word = lastRefusal(first);
+        Refusal word = lastRefusal(first);
         assertThat(word.message()).contains((3 << 20) + " bytes", "the oldest");
         assertThat(refused.next()).isEqualTo("unfinished");
         assertThat(network.partialFrameBytes()).isLessThanOrEqualTo(3 << 20);

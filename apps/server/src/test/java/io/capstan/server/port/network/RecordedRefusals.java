@@ -1,6 +1,6 @@
 package io.capstan.server.port.network;
 
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import java.net.SocketAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -16,7 +16,7 @@ final class RecordedRefusals implements RefusalListener {
     }
 
     @Override
-    public void refusedBy(SocketAddress peer, Outcome.Refused why) {
+    public void refusedBy(SocketAddress peer, Refusal why) {
         all.add("by peer: " + why.message());
     }
 

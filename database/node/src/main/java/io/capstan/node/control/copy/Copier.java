@@ -9,7 +9,9 @@ import io.capstan.core.feed.FeedSpans;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.request.FeedPage;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
@@ -119,7 +121,7 @@ final class Copier {
         return new FeedPoll(poll.keys(), poll.spans(), false, poll.maxBytes(), 0);
     }
 
-    private static boolean goesBack(FeedPoll poll, Outcome outcome) {
+    private static boolean goesBack(FeedPoll poll, NodeOutcome outcome) {
         return outcome instanceof Outcome.Done done
                 && done.result() instanceof FeedPage page
                 && MergedPosition.goesBack(
@@ -171,7 +173,7 @@ final class Copier {
         return writes.obstacle().isEmpty() ? follower.obstacle() : Optional.of(writes.obstacle());
     }
 
-    Optional<Outcome.Refused> failure() {
+    Optional<Refusal> failure() {
         return follower.failure();
     }
 

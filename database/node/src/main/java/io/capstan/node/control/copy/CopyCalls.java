@@ -13,8 +13,8 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.time.HybridTime;
@@ -33,7 +33,7 @@ final class CopyCalls {
 
     private final NodeId self;
     private final ClientId client;
-    private final TreeMap<Long, BiConsumer<CurrentTime, Outcome>> pending = new TreeMap<>();
+    private final TreeMap<Long, BiConsumer<CurrentTime, NodeOutcome>> pending = new TreeMap<>();
     private final TreeSet<Long> writes = new TreeSet<>();
     private final List<Request> unsent = new ArrayList<>();
     private long last;
@@ -52,7 +52,7 @@ final class CopyCalls {
             TableId table,
             FeedPoll poll,
             HybridTime expiry,
-            BiConsumer<CurrentTime, Outcome> then) {
+            BiConsumer<CurrentTime, NodeOutcome> then) {
         var tag = new RequestTag(new RequestId(client, ++last), 0, expiry);
         add(tag, table, ShardId.NONE, ReplicaCount.AS_TABLE, poll, then);
     }
@@ -65,7 +65,7 @@ final class CopyCalls {
             List<Mutation> rows,
             HybridTime now,
             HybridTime expiry,
-            BiConsumer<CurrentTime, Outcome> then) {
+            BiConsumer<CurrentTime, NodeOutcome> then) {
         writes.add(++last);
         var tag = new RequestTag(new RequestId(client, last), writes.first(), now, true, expiry);
         ReplicaCount count =
@@ -85,7 +85,7 @@ final class CopyCalls {
             ShardId shard,
             ReplicaCount count,
             Operation operation,
-            BiConsumer<CurrentTime, Outcome> then) {
+            BiConsumer<CurrentTime, NodeOutcome> then) {
         pending.put(tag.id().number(), then);
         unsent.add(
                 new Request(
@@ -107,8 +107,8 @@ final class CopyCalls {
     }
 
     /// Returns whether the call was one of these.
-    boolean answered(CurrentTime now, RequestId call, Outcome outcome) {
-        BiConsumer<CurrentTime, Outcome> then =
+    boolean answered(CurrentTime now, RequestId call, NodeOutcome outcome) {
+        BiConsumer<CurrentTime, NodeOutcome> then =
                 call.client().equals(client) ? pending.remove(call.number()) : null;
         if (then == null) return false;
         writes.remove(call.number());

@@ -12,7 +12,8 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.actor.Outbox;
@@ -118,7 +119,7 @@ public final class CopyJob implements JobKind {
             return Optional.of("table '" + source.name() + "' was altered meanwhile");
         return Optional.ofNullable(runs.get(job.id()))
                 .flatMap(run -> run.copier.failure())
-                .map(Outcome.Refused::message);
+                .map(Refusal::message);
     }
 
     private JobStep takeOver(Job job, TableCopy copy, HybridTime now) {
@@ -272,7 +273,7 @@ public final class CopyJob implements JobKind {
     }
 
     /// Returns whether the call was a copier's.
-    public boolean answered(CurrentTime now, RequestId call, Outcome outcome) {
+    public boolean answered(CurrentTime now, RequestId call, NodeOutcome outcome) {
         return calls.answered(now, call, outcome);
     }
 

@@ -6,7 +6,6 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
@@ -50,8 +49,7 @@ public record CopyRows(Catalog catalog) {
                 putOrDelete(
                         CatalogKeys.commitWait(name),
                         Optional.of(Bytes.EMPTY).filter(_ -> target.policy().commitWait())));
-        mutations.add(
-                new Mutation.Put(CatalogKeys.table(name), TableEntryCodec.INSTANCE.encode(target)));
+        mutations.add(TableRows.put(catalog, target));
         mutations.add(copy.switchedAt(completeAt).put());
         mutations.add(putOrDelete(Placement.key(target.id()), catalog.row(placement)));
         conditions.addAll(unchanged(DeclaredReplicas.keys(source.id()).toArray(Bytes[]::new)));

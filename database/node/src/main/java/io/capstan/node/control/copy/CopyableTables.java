@@ -4,7 +4,6 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import java.util.Optional;
 
@@ -17,7 +16,7 @@ public final class CopyableTables {
     private CopyableTables() {}
 
     /// Why the table cannot be copied; empty if it can.
-    public static Optional<Outcome.Refused> refusal(TableEntry table, boolean hasDirectory) {
+    public static Optional<Refusal> refusal(TableEntry table, boolean hasDirectory) {
         if (table.id().equals(TableId.SYSTEM))
             return Refusal.refused(ErrorCode.SYSTEM_TABLE, "the system table cannot be altered");
         if (table.name().startsWith(INTERNAL_PREFIX))
@@ -30,7 +29,7 @@ public final class CopyableTables {
                         : FeedSupport.obstacle(table.policy())
                                 .map(reason -> "and the table has no feed to copy from: " + reason);
         return why.map(reason ->
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.IMPOSSIBLE_POLICY,
                         "this change needs a copy of table '"
                                 + table.name()

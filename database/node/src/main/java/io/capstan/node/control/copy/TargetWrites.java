@@ -7,7 +7,9 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
@@ -128,17 +130,16 @@ final class TargetWrites {
         return rows;
     }
 
-    private void answered(List<Mutation> rows, HybridTime expiry, Outcome outcome) {
+    private void answered(List<Mutation> rows, HybridTime expiry, NodeOutcome outcome) {
         inFlight--;
         if (outcome instanceof Outcome.Done done && done.result() instanceof Result.Written) {
             if (++successes % SUCCESSES_PER_REQUEST == 0)
                 registerRequests = Math.min(registerRequests + 1, MAX_REGISTER_REQUESTS);
             return;
         }
-        if (outcome instanceof Outcome.Refused)
-            registerRequests = Math.max(1, registerRequests - 1);
+        if (outcome instanceof Refusal) registerRequests = Math.max(1, registerRequests - 1);
         obstacle =
-                outcome instanceof Outcome.Refused refused
+                outcome instanceof Refusal refused
                         ? refused.message()
                         : outcome instanceof Outcome.Unknown unknown
                                 ? unknown.reason()

@@ -8,6 +8,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
@@ -153,7 +154,8 @@ public final class EpochKeeper implements CatalogActor {
     }
 
     @Override
-    public void answered(CurrentTime now, RequestId id, Outcome outcome, Outbox<NoMessage> out) {
+    public void answered(
+            CurrentTime now, RequestId id, NodeOutcome outcome, Outbox<NoMessage> out) {
         if (!id.equals(call)) return;
         calls.answered(id);
         call = null;

@@ -2,7 +2,7 @@ package io.capstan.node.control.job;
 
 import io.capstan.core.catalog.Job;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
@@ -17,7 +17,7 @@ public record JobContext(
         Catalog catalog,
         CurrentTime now,
         NodeWatch nodes,
-        Optional<Outcome> lastOutcome,
+        Optional<NodeOutcome> lastOutcome,
         int failures) {
     public Liveness liveness(NodeId node) {
         return nodes.liveness(node);

@@ -9,7 +9,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.catalog.Catalog;
@@ -66,14 +66,14 @@ public final class Jobs {
     }
 
     /// Why the job cannot start, as far as this node knows; empty if it can.
-    public static Optional<Outcome.Refused> refusal(Catalog catalog, NewJob job) {
+    public static Optional<Refusal> refusal(Catalog catalog, NewJob job) {
         return catalog.versionRefusal(Feature.JOBS, "a " + job.kind() + " job")
                 .or(() ->
                         job.shards().stream()
                                 .flatMap(shard -> busyReason(catalog, shard).stream())
                                 .findFirst()
                                 .map(why ->
-                                        new Outcome.Refused(
+                                        new Refusal(
                                                 ErrorCode.MEMBER_CHANGE_REFUSED,
                                                 why
                                                         + "; wait until that is done (see capstan job list)")))
@@ -115,10 +115,10 @@ public final class Jobs {
                 .map(row -> row.longAt(0));
     }
 
-    private static Optional<Outcome.Refused> overload(Catalog catalog) {
+    private static Optional<Refusal> overload(Catalog catalog) {
         if (unfinished(catalog).size() < MAX_UNFINISHED) return Optional.empty();
         return Optional.of(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.OVERLOADED,
                         MAX_UNFINISHED
                                 + " jobs are unfinished; wait, or cancel some (see capstan job list)"));

@@ -5,6 +5,7 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.shard.ShardDescriptor;
@@ -81,9 +82,8 @@ public final class LeaderJob implements JobKind {
                 new AdminOperation.TransferLeadership(shard.replicaOn(to(job)).orElseThrow()));
     }
 
-    private static boolean showsSuccess(Outcome outcome, ShardDescriptor shard, NodeId to) {
-        if (!(outcome instanceof Outcome.Refused refused)) return outcome instanceof Outcome.Done;
-        Refusal refusal = Refusal.of(refused);
+    private static boolean showsSuccess(NodeOutcome outcome, ShardDescriptor shard, NodeId to) {
+        if (!(outcome instanceof Refusal refusal)) return outcome instanceof Outcome.Done;
         return refusal.reason() == Refusal.Reason.ALREADY_LEADER
                 && shard.replicaOn(to)
                         .filter(target -> target.toString().equals(refusal.subject()))

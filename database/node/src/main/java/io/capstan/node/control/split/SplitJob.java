@@ -127,7 +127,9 @@ public final class SplitJob implements JobKind {
     }
 
     private static boolean keepsPrefixes(Catalog catalog, TableId table) {
-        return catalog.table(table).filter(entry -> entry.policy().keepsPrefixes()).isPresent();
+        return catalog.table(table)
+                .filter(entry -> catalog.protocol(entry).keepsPrefixes())
+                .isPresent();
     }
 
     /// Where a table with `partitioning=prefix` splits instead of at `key`; empty if the shard

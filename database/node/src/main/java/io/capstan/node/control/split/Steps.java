@@ -8,6 +8,7 @@ import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardChange;
@@ -70,14 +71,14 @@ final class Steps {
 
     /// Whether the last call was refused for a reason that repeating it does not change.
     static boolean isImpossible(JobContext context) {
-        return context.lastOutcome().orElse(null) instanceof Outcome.Refused refused
+        return context.lastOutcome().orElse(null) instanceof Refusal refused
                 && refused.code() == ErrorCode.ALTER_REFUSED;
     }
 
     /// Why the last call failed; empty if it did not.
     static String failure(JobContext context) {
         return switch (context.lastOutcome().orElse(null)) {
-            case Outcome.Refused refused -> refused.message();
+            case Refusal refused -> refused.message();
             case Outcome.Unknown _, Outcome.Redirected _ ->
                     "the shard's leader did not answer; see capstan status";
             case Outcome.Done _ -> "";

@@ -13,6 +13,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -137,7 +138,7 @@ class EpochKeeperTest {
 
     private void answer(Result result) {
         ReadPosition at = ReadPosition.atIndex(3, NOW.hybrid());
-        Outcome done = new Outcome.Done(result, ShardId.SYSTEM, at, NOW.hybrid());
+        NodeOutcome done = new Outcome.Done(result, ShardId.SYSTEM, at, NOW.hybrid());
         keeper.answered(NOW, out.calls.getLast().id(), done, out);
     }
 }

@@ -5,7 +5,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
@@ -79,7 +79,7 @@ public final class SpareReplica implements Replica<QuorumMessage> {
             case ActorInput.DescriptorChanged<QuorumMessage>(ShardDescriptor row) -> adopt(row);
             case ActorInput.PolicyChanged<QuorumMessage>(PolicyChange change) ->
                     state.policyChanged(change);
-            case ActorInput.CallAnswered<QuorumMessage>(RequestId _, Outcome _) -> {}
+            case ActorInput.CallAnswered<QuorumMessage>(RequestId _, NodeOutcome _) -> {}
         }
     }
 

@@ -1,8 +1,8 @@
 package io.capstan.replication.quorum.read;
 
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
@@ -88,7 +88,7 @@ public final class ReadCoordinator {
     }
 
     public void read(Request request, Query query) {
-        Optional<Outcome.Refused> refused = refusals.check(request, pendingReads.size());
+        Optional<Refusal> refused = refusals.check(request, pendingReads.size());
         if (refused.isPresent()) {
             state.out.reply(request.id(), refused.get());
             return;

@@ -5,7 +5,6 @@ import static io.capstan.core.request.Refusal.refused;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.replication.quorum.state.QuorumMark;
@@ -25,7 +24,7 @@ final class ReadRefusals {
 
     /// The reason to refuse this read; empty if it can begin. `open`: how many reads are pending
     /// here.
-    Optional<Outcome.Refused> check(Request request, int open) {
+    Optional<Refusal> check(Request request, int open) {
         int needed = state.sizes.readQuorum(request.level(), request.replicaCount());
         if (open >= state.options.maxPendingReads())
             return refused(
@@ -45,7 +44,7 @@ final class ReadRefusals {
                             + state.replicas()
                             + "; ask for at most "
                             + state.replicas());
-        Optional<Outcome.Refused> notLocal = state.localQuorums.refusal(request);
+        Optional<Refusal> notLocal = state.localQuorums.refusal(request);
         if (notLocal.isPresent() || state.hasLiveQuorum(needed)) return notLocal;
         state.mark(QuorumMark.REFUSED_TOO_FEW_ALIVE);
         return refused(
@@ -75,17 +74,17 @@ final class ReadRefusals {
         return "shard " + state.shard() + " needs " + needed + " of " + state.replicas();
     }
 
-    Outcome.Refused tooManyLongReads() {
+    Refusal tooManyLongReads() {
         return Refusal.withRetryAfter(
-                new Outcome.Refused(
+                new Refusal(
                         ErrorCode.OVERLOADED,
                         "too many long reads wait at " + state.node + " for other replicas"),
                 RETRY_AFTER_MILLIS);
     }
 
     /// No replica holds what the session has seen.
-    Outcome.Refused lost() {
-        return new Outcome.Refused(
+    Refusal lost() {
+        return new Refusal(
                 ErrorCode.HISTORY_LOST,
                 "the session has seen a write in shard "
                         + state.shard()
@@ -95,8 +94,8 @@ final class ReadRefusals {
     }
 
     /// Enough replicas answered, but they do not prove the level.
-    Outcome.Refused unproven(PendingRead reading) {
-        return new Outcome.Refused(
+    Refusal unproven(PendingRead reading) {
+        return new Refusal(
                 ErrorCode.LEVEL_UNPROVEN,
                 reading.answers.size()
                         + " of "
@@ -111,12 +110,12 @@ final class ReadRefusals {
     }
 
     /// Too few replicas answered, or agreed, before the deadline.
-    Outcome.Refused expired(PendingRead reading) {
+    Refusal expired(PendingRead reading) {
         String needs =
                 state.localQuorums.applyTo(reading.request) && reading.needed == 1
                         ? "shard " + state.shard() + " needs " + state.localQuorums.describe()
                         : needs(reading.needed) + " replicas";
-        return new Outcome.Refused(
+        return new Refusal(
                 ErrorCode.NO_QUORUM,
                 needs
                         + " to answer and agree, and "

@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Member;
@@ -208,7 +208,7 @@ public final class Proposer {
                             Request request,
                             Command.ConditionalWrite write) -> {
                 switch (registerUpdate.decide(write, operation.newest(), operation.ballot)) {
-                    case RegisterUpdate.Decision.Refuse(Outcome.Refused why) ->
+                    case RegisterUpdate.Decision.Refuse(Refusal why) ->
                             registers.finish(
                                     operation,
                                     request,

@@ -5,6 +5,7 @@ import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
@@ -161,7 +162,7 @@ public final class RegisterCoordinator {
         }
     }
 
-    private Outcome outcome(RegisterOperation operation, RowVersion chosen) {
+    private NodeOutcome outcome(RegisterOperation operation, RowVersion chosen) {
         TreeMap<WriterIncarnation, Long> seen = new TreeMap<>();
         seen.put(chosen.dot().writer(), chosen.dot().number());
         Position events = new Position.SeenEvents(new VectorClock(seen));
@@ -179,7 +180,7 @@ public final class RegisterCoordinator {
                 accepted ? operation.acceptedBy : operation.heldByMember.keySet(), staleness);
     }
 
-    void finish(RegisterOperation operation, Request request, Outcome outcome) {
+    void finish(RegisterOperation operation, Request request, NodeOutcome outcome) {
         RequestId id = request.id();
         close(operation);
         state.out.reply(id, outcome);

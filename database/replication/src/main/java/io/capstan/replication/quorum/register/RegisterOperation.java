@@ -4,7 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
@@ -100,8 +102,8 @@ final class RegisterOperation {
 
     /// The answer to a failed write. Once it was proposed its outcome is unknown: the next proposer
     /// may find the proposal and complete it.
-    Outcome failure(ErrorCode code, String why) {
-        return proposal.isEmpty() ? new Outcome.Refused(code, why) : new Outcome.Unknown(why);
+    NodeOutcome failure(ErrorCode code, String why) {
+        return proposal.isEmpty() ? new Refusal(code, why) : new Outcome.Unknown(why);
     }
 
     void pause() {

@@ -6,7 +6,7 @@ import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -27,7 +27,7 @@ final class RegisterUpdate {
                 implements Decision {}
 
         /// The write has no effect in this attempt.
-        record Refuse(Outcome.Refused why) implements Decision {}
+        record Refuse(Refusal why) implements Decision {}
     }
 
     private final QuorumState state;
@@ -106,7 +106,7 @@ final class RegisterUpdate {
     }
 
     private static Optional<Decision> refused(ErrorCode code, String text) {
-        return Optional.of(new Decision.Refuse(new Outcome.Refused(code, text)));
+        return Optional.of(new Decision.Refuse(new Refusal(code, text)));
     }
 
     /// Adds the result and drops expired ones. Two clocks may differ by twice the maximum error,

@@ -11,8 +11,8 @@ import io.capstan.core.locality.Localities;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import java.util.List;
@@ -70,7 +70,7 @@ public final class LocalQuorums {
     }
 
     /// Why the request cannot get the local majority that it needs; empty if it can, or needs none.
-    public Optional<Outcome.Refused> refusal(Request request) {
+    public Optional<Refusal> refusal(Request request) {
         if (!applyTo(request)) return Optional.empty();
         if (needsOverlap(request))
             return refused(

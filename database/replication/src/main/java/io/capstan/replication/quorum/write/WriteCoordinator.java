@@ -4,6 +4,7 @@ import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Member;
@@ -81,7 +82,7 @@ public final class WriteCoordinator {
     }
 
     public void write(Request request, Command.ConditionalWrite operation) {
-        Optional<Outcome.Refused> refused =
+        Optional<Refusal> refused =
                 refusals.check(request, operation, pendingWrites.size() + siblingWrites.pending());
         if (refused.isPresent()) {
             state.out.reply(request.id(), refused.get());

@@ -4,7 +4,7 @@ import static io.capstan.core.request.Refusal.refused;
 
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.replication.merge.WriteChecks;
@@ -35,8 +35,7 @@ final class WriteRefusals {
 
     /// The reason to refuse this write; empty if it is accepted. `waiting`: how many writes are
     /// pending here.
-    Optional<Outcome.Refused> check(
-            Request request, Command.ConditionalWrite operation, int waiting) {
+    Optional<Refusal> check(Request request, Command.ConditionalWrite operation, int waiting) {
         return checkOperation(operation)
                 .or(() -> checkTime(operation.tag()))
                 .or(() -> checkNode(operation, waiting))
@@ -45,7 +44,7 @@ final class WriteRefusals {
     }
 
     /// Checks the rules of the table.
-    private Optional<Outcome.Refused> checkOperation(Command.ConditionalWrite operation) {
+    private Optional<Refusal> checkOperation(Command.ConditionalWrite operation) {
         if (!operation.conditions().isEmpty() && !state.sizes.isConditional())
             return refused(
                     ErrorCode.LEVEL_UNAVAILABLE,
@@ -59,12 +58,12 @@ final class WriteRefusals {
         return checks.ofRows(operation);
     }
 
-    private Optional<Outcome.Refused> checkTime(RequestTag tag) {
+    private Optional<Refusal> checkTime(RequestTag tag) {
         if (checks.isTooOld(tag)) state.mark(QuorumMark.TOO_OLD);
         return checks.ofTime(tag);
     }
 
-    private Optional<Outcome.Refused> checkNode(Command.ConditionalWrite operation, int waiting) {
+    private Optional<Refusal> checkNode(Command.ConditionalWrite operation, int waiting) {
         if (state.sizes.isConditional() && registers.isFull())
             return refused(
                     ErrorCode.OVERLOADED,
@@ -75,7 +74,7 @@ final class WriteRefusals {
         return checks.ofNode(operation, waiting);
     }
 
-    private Optional<Outcome.Refused> checkReplicas(Request request) {
+    private Optional<Refusal> checkReplicas(Request request) {
         int needed = state.sizes.writeQuorum(request.replicaCount());
         if (needed > state.replicas())
             return refused(

@@ -8,6 +8,7 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
@@ -154,7 +155,7 @@ final class SparesTest {
         coordinator.livenessChanged(2, Liveness.DEAD);
         coordinator.livenessChanged(3, Liveness.DEAD);
         coordinator.request(put(coordinator, ReplicaCount.MAJORITY));
-        Outcome.Refused refused = (Outcome.Refused) coordinator.replies.getFirst();
+        Refusal refused = (Refusal) coordinator.replies.getFirst();
         assertThat(refused.code()).isEqualTo(ErrorCode.NO_QUORUM);
     }
 

@@ -10,6 +10,7 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.VectorClock;
@@ -86,7 +87,7 @@ final class SiblingWritesTest {
         coordinator.restart();
         coordinator.request(
                 coordinator.writeRequest(ReplicaCount.AS_TABLE, put("all", forged(1, 100))));
-        Outcome.Refused refused = (Outcome.Refused) coordinator.replies.getFirst();
+        Refusal refused = (Refusal) coordinator.replies.getFirst();
         assertThat(refused.code()).isEqualTo(ErrorCode.CONTEXT_AHEAD);
     }
 
@@ -120,7 +121,7 @@ final class SiblingWritesTest {
     }
 
     private ErrorCode refusal(Mutation mutation) {
-        return ((Outcome.Refused) replicas.write(1, mutation)).code();
+        return ((Refusal) replicas.write(1, mutation)).code();
     }
 
     private Bytes context(int replica) {

@@ -7,6 +7,7 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.kernel.actor.Timer;
 import io.capstan.kernel.protocol.ReplicationOptions;
@@ -110,6 +111,6 @@ class WriteCoordinatorTest {
     }
 
     private static ErrorCode refusal(ReplicaHarness at) {
-        return ((Outcome.Refused) at.replies.getFirst()).code();
+        return ((Refusal) at.replies.getFirst()).code();
     }
 }

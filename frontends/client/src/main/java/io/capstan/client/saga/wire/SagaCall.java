@@ -7,9 +7,9 @@ import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 
-/// What a client asks of a node about sagas: the body of a
-/// [io.capstan.core.request.AdminOperation.SagaRequest]. It names no user; the node takes the one
-/// that has logged in. The answer has a row with a [SagaCodecs#STATUS] for each saga.
+/// What a client asks of a node about sagas: the body of a [io.capstan.core.request.ServiceCall].
+/// It names no user; the node takes the one that has logged in. The answer has a row with a
+/// [SagaCodecs#STATUS] for each saga.
 ///
 /// A client that has sent a request twice takes a refusal for an unknown outcome. So the refusal of
 /// a call that [only reads][#onlyReads] travels as an answer: one row with an empty key.

@@ -107,9 +107,7 @@ final class Outcomes {
     }
 
     private static String describe(Failure failure) {
-        boolean needsWord =
-                failure.kind() == AttemptOutcome.Kind.UNKNOWN
-                        && !failure.reason().contains("unknown");
+        boolean needsWord = failure.kind() == AttemptOutcome.Kind.UNKNOWN;
         return (needsWord ? "outcome unknown: " : "") + failure.reason();
     }
 }

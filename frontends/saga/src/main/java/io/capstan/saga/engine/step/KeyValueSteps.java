@@ -13,6 +13,7 @@ import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Row;
 import io.capstan.saga.engine.port.Grants;
 import io.capstan.saga.engine.rules.Attempt;
@@ -51,7 +52,10 @@ final class KeyValueSteps {
             return failure.code()
                     .map(KeyValueSteps::kindOf)
                     .orElse(Kind.UNKNOWN)
-                    .because(String.valueOf(failure.getMessage()));
+                    .because(
+                            failure.toOutcome() instanceof Outcome.Unknown(String reason)
+                                    ? reason
+                                    : String.valueOf(failure.getMessage()));
         }
     }
 

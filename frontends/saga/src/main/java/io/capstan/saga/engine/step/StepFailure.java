@@ -1,5 +1,8 @@
 package io.capstan.saga.engine.step;
 
+import io.capstan.client.saga.Template;
+import io.capstan.core.field.Fields;
+import io.capstan.core.request.Refusal;
 import io.capstan.saga.engine.rules.AttemptOutcome;
 
 /// Ends an attempt early, and carries its outcome.
@@ -7,6 +10,7 @@ final class StepFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final AttemptOutcome.Kind kind;
+    private transient Fields place = Fields.NONE;
 
     StepFailure(AttemptOutcome.Kind kind, String reason) {
         super(reason, null, false, false);
@@ -25,5 +29,15 @@ final class StepFailure extends RuntimeException {
 
     AttemptOutcome.Failure outcome() {
         return kind.because(String.valueOf(getMessage()));
+    }
+
+    StepFailure at(Template.Reference reference) {
+        place = place.with(Refusal.SAGA_REFERENCE, reference.toString());
+        return this;
+    }
+
+    /// Where in the step it is, in the fields of a refusal.
+    Fields place() {
+        return place;
     }
 }

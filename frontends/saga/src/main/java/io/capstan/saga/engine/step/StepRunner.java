@@ -8,7 +8,9 @@ import io.capstan.client.saga.KeyOperation;
 import io.capstan.client.saga.SagaAction;
 import io.capstan.client.saga.SagaValue;
 import io.capstan.client.saga.Template;
+import io.capstan.core.field.Fields;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Refusal;
 import io.capstan.saga.engine.port.HttpAnswer;
 import io.capstan.saga.engine.port.HttpCaller;
 import io.capstan.saga.engine.port.SagaPorts;
@@ -163,12 +165,21 @@ public final class StepRunner {
         } catch (StepFailure | InvalidSagaException failure) {
             boolean isTemporary =
                     failure instanceof StepFailure it && it.outcome().kind() == Kind.FAILED;
+            Fields place =
+                    (failure instanceof StepFailure it ? it.place() : Fields.NONE)
+                            .with(Refusal.SAGA_STEP, plan.step(step).name());
             throw CapstanException.refused(
-                    isTemporary ? ErrorCode.NOT_READY : ErrorCode.INVALID_SAGA,
-                    "step "
-                            + plan.step(step).name()
-                            + (task == Attempt.Task.ACTION ? ": " : ": in its compensation: ")
-                            + failure.getMessage());
+                    new Refusal(
+                            isTemporary ? ErrorCode.NOT_READY : ErrorCode.INVALID_SAGA,
+                            "step "
+                                    + plan.step(step).name()
+                                    + (task == Attempt.Task.ACTION
+                                            ? ": "
+                                            : ": in its compensation: ")
+                                    + failure.getMessage(),
+                            task == Attempt.Task.ACTION
+                                    ? place
+                                    : place.with(Refusal.IN_COMPENSATION, true)));
         }
     }
 

@@ -52,7 +52,8 @@ final class Values {
         for (int i = 0; i < template.references().size(); i++) {
             Template.Reference reference = template.references().get(i);
             SagaValue value = find(reference);
-            if (value instanceof SagaValue.Null) throw StepFailure.denied(reference + " is null");
+            if (value instanceof SagaValue.Null)
+                throw StepFailure.denied(reference + " is null").at(reference);
             text.append(encoding.apply(value.toText())).append(template.literals().get(i + 1));
         }
         return text.toString();
@@ -85,7 +86,7 @@ final class Values {
         SagaValue value =
                 reference.isInput() ? plan.input() : reference.isResult() ? results : ofSaga();
         for (String name : path.subList(1, path.size()))
-            value = value.get(name).orElseThrow(() -> missing(reference));
+            value = value.get(name).orElseThrow(() -> missing(reference).at(reference));
         characters += value.toText().length();
         if (characters > MAX_CHARACTERS)
             throw StepFailure.denied("its values have more than " + MAX_CHARACTERS + " characters");

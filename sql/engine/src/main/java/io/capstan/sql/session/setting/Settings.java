@@ -13,7 +13,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Parser;
-import io.capstan.sql.schema.EarlierRules;
+import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.ReadSession;
 import java.util.List;
@@ -438,6 +438,9 @@ public final class Settings {
 
     private static SqlException unknown(String name) {
         return SqlErrors.of(
-                SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"%s\"", name);
+                        SqlState.UNDEFINED_OBJECT,
+                        "unrecognized configuration parameter \"%s\"",
+                        name)
+                .because(SqlException.Reason.NOT_OF_CATALOG);
     }
 }

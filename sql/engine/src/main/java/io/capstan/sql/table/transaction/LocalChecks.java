@@ -251,8 +251,8 @@ public final class LocalChecks {
     private static boolean missesName(SqlException error) {
         return switch (error.state()) {
             case UNDEFINED_TABLE, UNDEFINED_COLUMN, UNDEFINED_FUNCTION, INVALID_SCHEMA_NAME -> true;
-            case UNDEFINED_OBJECT -> error.getMessage().contains("does not exist");
-            case INVALID_TEXT_REPRESENTATION -> error.getMessage().contains("value for enum");
+            case UNDEFINED_OBJECT -> error.reason() != SqlException.Reason.NOT_OF_CATALOG;
+            case INVALID_TEXT_REPRESENTATION -> error.reason() == SqlException.Reason.UNKNOWN_LABEL;
             default -> false;
         };
     }

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.LargeObject;
 import java.util.BitSet;
@@ -37,8 +38,8 @@ public final class OpenLargeObjects {
     public Descriptor get(int number) {
         Descriptor found = byNumber.get(number);
         if (found != null) return found;
-        throw SqlErrors.of(
-                SqlState.UNDEFINED_OBJECT, "invalid large-object descriptor: %s", number);
+        throw SqlErrors.of(SqlState.UNDEFINED_OBJECT, "invalid large-object descriptor: %s", number)
+                .because(SqlException.Reason.NOT_OF_CATALOG);
     }
 
     public void move(int number, long position) {

@@ -2,6 +2,8 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Roles;
+import io.capstan.core.compat.ReleasedRoles;
+import io.capstan.core.format.Feature;
 import io.capstan.core.wire.RoleCodec;
 import io.capstan.kernel.roles.RoleLimits;
 import io.capstan.sql.error.SqlException;
@@ -77,7 +79,21 @@ public final class StoredRoles {
         Optional<String> problem = RoleLimits.problem(before, after);
         if (problem.isPresent())
             throw new SqlException(SqlState.CONFIGURATION_LIMIT_EXCEEDED, problem.get());
-        transaction.put(PLACE.keyspace(), KEY, RoleCodec.encodeAll(after));
+        transaction.put(
+                PLACE.keyspace(),
+                KEY,
+                ReleasedRoles.toStore(after, store.allows(Feature.TAGGED_FIELDS)));
+    }
+
+    /// Rewrites the row if this node has read it in an outdated form.
+    public void upgrade(Database any) {
+        if (ReleasedRoles.upgraded(copy.row(), any::allows).isEmpty()) return;
+        any.runSeparately(transaction -> {
+            Bytes old = transaction.lock(PLACE.keyspace(), KEY, KvTransaction.LockMode.EXCLUSIVE);
+            ReleasedRoles.upgraded(Optional.ofNullable(old), any::allows)
+                    .ifPresent(row -> transaction.put(PLACE.keyspace(), KEY, row));
+        });
+        var _ = newest(any);
     }
 
     private Roles remember(Optional<Bytes> row, Database database) {

@@ -104,6 +104,12 @@ public record ConstraintErrors(StoredTable table, TypeContext context) {
                         table.name(),
                         link.key().name())
                 .withDetail(detail)
+                .withDetailWithoutValues(
+                        TableLink.hasNull(key)
+                                ? detail
+                                : SqlErrors.format(
+                                        "Key is not present in table \"%s\".",
+                                        link.parent().name()))
                 .withConstraint(link.key().name());
     }
 
@@ -120,6 +126,9 @@ public record ConstraintErrors(StoredTable table, TypeContext context) {
                         SqlErrors.format(
                                 "Key %s is still referenced from table \"%s\".",
                                 parentKey, table.name()))
+                .withDetailWithoutValues(
+                        SqlErrors.format(
+                                "Key is still referenced from table \"%s\".", table.name()))
                 .withConstraint(link.key().name());
     }
 

@@ -202,7 +202,9 @@ final class PathRun {
         Json value = variables.members().get(name);
         if (value == null)
             throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "could not find jsonpath variable \"" + name + "\"");
+                            SqlState.UNDEFINED_OBJECT,
+                            "could not find jsonpath variable \"" + name + "\"")
+                    .because(SqlException.Reason.NOT_OF_CATALOG);
         return within(variableIds, value, sink);
     }
 

@@ -1,0 +1,157 @@
+package io.capstan.cli.compat;
+
+import io.capstan.client.gateway.GatewayKind;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.saga.wire.SagaRows;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.TableId;
+import io.capstan.sql.access.RoleGraph;
+import io.capstan.sql.function.Volatility;
+import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.RoutineDefinition;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.compat.EarlierRules;
+import io.capstan.sqlstore.change.CatalogRows;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// The corrections since release 0.4 that can refuse or delay a statement, each with the databases
+/// of this cluster that it concerns. docs/operate/upgrades.md explains them.
+public final class Corrections {
+    /// `concerns` tests the catalog of a database.
+    private record Correction(String text, Predicate<SqlCatalog> concerns) {}
+
+    private static final List<Correction> OF_SQL =
+            List.of(
+                    new Correction(
+                            "readers wait for ACCESS EXCLUSIVE locks; TRUNCATE and schema changes wait for open readers",
+                            Corrections::hasTables),
+                    new Correction(
+                            "WHERE CURRENT OF without FOR UPDATE fails if its row may have been replaced",
+                            Corrections::hasTables),
+                    new Correction(
+                            "40001 for a statement that cannot be repeated, and for ON CONFLICT DO NOTHING after its duplicate was deleted",
+                            Corrections::hasTables),
+                    new Correction(
+                            "a commit fails after functions have written for rows that no cursor has fetched",
+                            Corrections::hasVolatileRoutines),
+                    new Correction(
+                            "a deferred key is checked before later deferred triggers",
+                            Corrections::hasTables),
+                    new Correction(
+                            "a connection ends with 57P01 once another database takes its database's name",
+                            _ -> true),
+                    new Correction(
+                            "tcp_keepalives_* and tcp_user_timeout take effect, also stored ones; a dropped user's connections end",
+                            _ -> true),
+                    new Correction(
+                            "a new function, type or table hides no built-in one; below version 14, no definition may call a function that 0.4 added",
+                            _ -> true),
+                    new Correction("new tables inherit their database's placement", _ -> true),
+                    new Correction(
+                            "a database that is created later has PostgreSQL's access rules, and the owners that its dump names must exist",
+                            _ -> true),
+                    new Correction(
+                            "statistics, triggers and policies need USAGE of their table's schema",
+                            catalog -> catalog.schemas().size() > 1),
+                    new Correction(
+                            "an empty database gets PostgreSQL's access rules; for an old set-up script, switch on "
+                                    + EarlierRules.SETTING
+                                    + " after the upgrade",
+                            catalog -> !EarlierRules.areOn(catalog)));
+
+    private record OfTables(String text, Predicate<TableEntry> concerns) {}
+
+    private static final List<OfTables> OF_TABLES =
+            List.of(
+                    new OfTables(
+                            "a client whose host answers no packet for a minute is disconnected, and loses its locks",
+                            table -> !table.id().equals(TableId.SYSTEM)),
+                    new OfTables(
+                            "a missing Kafka topic blocks its sink at once; a node without the key file refuses new secrets while others encrypt",
+                            table -> !table.id().equals(TableId.SYSTEM)),
+                    new OfTables(
+                            "the last damaged copies of a leaderless table wait for capstan recover",
+                            table -> table.policy().has(Trait.REQUEST_QUORUMS)),
+                    new OfTables(
+                            "a saga's step is denied if it uses an answer that was too large to keep",
+                            table -> table.name().equals(SagaRows.TABLE)),
+                    new OfTables(
+                            "a node without the key file refuses new sagas while others encrypt",
+                            table -> table.name().equals(SagaRows.TABLE)),
+                    new OfTables(
+                            "dropping a table waits for its commits; a native commit fails after a lost lock on an absent key",
+                            table ->
+                                    !table.id().equals(TableId.SYSTEM)
+                                            && table.policy().has(Trait.TRANSACTIONS)),
+                    new OfTables(
+                            "a write to a quorum table takes one sync longer",
+                            table ->
+                                    table.policy().has(Trait.REQUEST_QUORUMS)
+                                            && !isOf(table, GatewayKind.CQL)),
+                    new OfTables(
+                            "CQL's deletions count toward the limit of their row for gc_grace_seconds; a logged batch needs a common data centre",
+                            table -> isOf(table, GatewayKind.CQL)),
+                    new OfTables(
+                            "a long script holds its Redis database for seconds; rate limits count each command",
+                            table -> isOf(table, GatewayKind.REDIS)));
+
+    private Corrections() {}
+
+    public static List<String> lines(CapstanClient client) {
+        List<String> lines =
+                new ArrayList<>(
+                        List.of(
+                                "With the new program and version, these corrections can refuse or delay a statement:"));
+        try {
+            addTo(lines, client);
+        } catch (CapstanException failure) {
+            lines.add("  the list is incomplete: " + failure.getMessage());
+        }
+        return lines.size() == 1 ? List.of() : lines;
+    }
+
+    private static void addTo(List<String> lines, CapstanClient client) {
+        Map<String, SqlCatalog> catalogs = new TreeMap<>();
+        for (String database : CatalogRows.databases(client))
+            catalogs.put(database, CatalogRows.read(client, database).catalog());
+        for (Correction correction : OF_SQL) {
+            List<String> names =
+                    catalogs.entrySet().stream()
+                            .filter(each -> correction.concerns.test(each.getValue()))
+                            .map(Map.Entry::getKey)
+                            .toList();
+            if (!names.isEmpty())
+                lines.add("  " + correction.text + " (in " + String.join(", ", names) + ")");
+        }
+        List<TableEntry> tables = client.tables();
+        for (OfTables correction : OF_TABLES)
+            if (tables.stream().anyMatch(correction.concerns)) lines.add("  " + correction.text);
+        if (catalogs.values().stream()
+                        .anyMatch(catalog ->
+                                catalog.objects(AccessList.class).stream()
+                                        .anyMatch(list -> list.items() != null))
+                || client.roles().all().size() > 1)
+            lines.add(
+                    "  AS OF SYSTEM TIME, feeds and sinks are refused for times before a new grant, except to "
+                            + RoleGraph.READ_ALL_HISTORY);
+    }
+
+    private static boolean hasVolatileRoutines(SqlCatalog catalog) {
+        return catalog.objects(RoutineDefinition.class).stream()
+                .anyMatch(routine -> routine.options().volatility() == Volatility.VOLATILE);
+    }
+
+    private static boolean hasTables(SqlCatalog catalog) {
+        return !catalog.tables().isEmpty();
+    }
+
+    private static boolean isOf(TableEntry table, GatewayKind gateway) {
+        return table.gateway().filter(gateway.word()::equalsIgnoreCase).isPresent();
+    }
+}
