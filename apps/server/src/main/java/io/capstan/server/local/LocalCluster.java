@@ -35,6 +35,7 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -120,16 +121,35 @@ public final class LocalCluster implements AutoCloseable {
                                 nodes.put(
                                         entry.id(),
                                         new RestartableNode(() -> launch(plan, entry))));
-            for (NodeEntry entry : initialCluster.founders()) {
-                RestartableNode node = nodes.get(entry.id());
-                if (node == null) continue;
-                node.setLastingLinkRules(regions.delaysFrom(entries().indexOf(entry), entries()));
-                unlessRemoved(entry, node::awaitReady);
-            }
+            awaitReady();
             nodes().forEach(this::watch);
         } catch (Throwable failure) {
             close();
             throw failure;
+        }
+    }
+
+    /// All nodes open their ports while the cluster elects its first leader.
+    private void awaitReady() {
+        Map<NodeEntry, CompletableFuture<Void>> starts = new LinkedHashMap<>();
+        for (NodeEntry entry : entries()) {
+            RestartableNode node = nodes.get(entry.id());
+            if (node == null) continue;
+            node.setLastingLinkRules(regions.delaysFrom(entries().indexOf(entry), entries()));
+            starts.put(
+                    entry,
+                    CompletableFuture.runAsync(
+                            node::awaitReady,
+                            Thread.ofPlatform().daemon().name("capstan-start")::start));
+        }
+        starts.forEach((entry, start) -> unlessRemoved(entry, () -> await(start)));
+    }
+
+    private static void await(CompletableFuture<Void> start) {
+        try {
+            start.join();
+        } catch (CompletionException failure) {
+            throw failure.getCause() instanceof RuntimeException cause ? cause : failure;
         }
     }
 
