@@ -36,11 +36,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
@@ -118,11 +117,7 @@ final class ClientEventLoop implements AutoCloseable {
         this.contacts = List.copyOf(contacts);
         endNanos = total.map(Duration::toNanos).orElse(Long.MAX_VALUE);
         boolean epoll = NativeAccess.isAllowedFor(Epoll.class) && Epoll.isAvailable();
-        EventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(
-                        1,
-                        new DefaultThreadFactory("capstan-client", true),
-                        epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        EventLoopGroup group = newLoop(epoll);
         ownGroup = Optional.of(group);
         callerTrace = () -> TraceContext.NONE;
         EventLoop loop = group.next();
@@ -215,6 +210,13 @@ final class ClientEventLoop implements AutoCloseable {
     private void answered(RequestId id, NodeOutcome outcome) {
         ((PortSession) core).answered(id, outcome, now());
         drainSoon();
+    }
+
+    /// An application may bring Netty 4.1, which lacks the successors of these two classes.
+    @SuppressWarnings("deprecation")
+    private static EventLoopGroup newLoop(boolean epoll) {
+        var threads = new DefaultThreadFactory("capstan-client", true);
+        return epoll ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
     }
 
     private static Class<? extends Channel> channel(boolean epoll) {
