@@ -12,8 +12,9 @@ is_jdk25() {
 }
 
 find_jdk25() {
-    local home
-    for home in "${JAVA_HOME:-}" "${JAVA25_HOME:-}" \
+    local home on_path
+    on_path=$(readlink -f "$(command -v java)" 2>/dev/null) || true
+    for home in "${JAVA_HOME:-}" "${JAVA25_HOME:-}" "${on_path%/bin/java}" \
         /usr/lib/jvm/* "${HOME:-/nowhere}"/.sdkman/candidates/java/* "${HOME:-/nowhere}"/.jdks/* /opt/* \
         /Library/Java/JavaVirtualMachines/*/Contents/Home; do
         if [ -n "$home" ] && is_jdk25 "$home"; then
@@ -21,14 +22,16 @@ find_jdk25() {
             return 0
         fi
     done
-    return 1
+    # Version managers put a script on the PATH. Only the JVM that it starts knows its home.
+    home=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p') || true
+    is_jdk25 "$home" && JDK25=$home
 }
 
 require_jdk25() {
     find_jdk25 && return 0
     cat >&2 <<'END'
 Capstan needs a JDK 25 (to build, with javac), and none was found.
-  Looked in: JAVA_HOME, JAVA25_HOME, /usr/lib/jvm, ~/.sdkman/candidates/java, ~/.jdks, /opt,
+  Looked in: JAVA_HOME, JAVA25_HOME, the PATH, /usr/lib/jvm, ~/.sdkman/candidates/java, ~/.jdks, /opt,
   /Library/Java/JavaVirtualMachines.
   Get one:   apt-get install openjdk-25-jdk-headless     (Debian, Ubuntu; or temurin-25-jdk)
              sdk install java 25-tem                     (SDKMAN)
