@@ -130,6 +130,11 @@ abstract class SqlAccessCases {
     }
 
     @Test
+    void theOwnerPostgresMustExistLikeAnyOther() {
+        assertFails("42704", () -> run(admin, "create database owned owner postgres"));
+    }
+
+    @Test
     void theCatalogHidesTheValueOfAHiddenSequence() throws SQLException {
         String value = "select count(last_value) from pg_sequences where sequencename ^@ 'hidden'";
         run(admin, "select nextval('hidden_id_seq')");

@@ -120,6 +120,14 @@ abstract class ConcurrencyCases {
     }
 
     @Test
+    void aTruncationThatTimesOutStillFailsASerializableWriterThatReadItsTable()
+            throws SQLException {
+        run(one, "begin isolation level serializable; table log; update t set v = 2");
+        assertThat(outcome(two, "set lock_timeout = 100; truncate log")).isEqualTo("55P03");
+        assertThat(outcome(one, "commit")).isEqualTo("40001");
+    }
+
+    @Test
     void aWriteWithAnOutdatedDefinitionNeverCommits() throws SQLException {
         run(one, "begin; delete from log");
         run(two, "create unique index on t (v)");
