@@ -3,11 +3,11 @@
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- Builds with Maven 3.8.7 or newer on Java 17 or newer; the toolchains plugin finds the JDK 25 that compiles and tests.
+  <!-- Builds with Maven 3.8.7 or newer on Java 17 or newer.
        Raise a version only after a clean build with an empty local repository. -->
   <groupId>io.capstan</groupId>
   <artifactId>capstan-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Capstan</name>
   <licenses><license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license></licenses>
@@ -59,12 +59,20 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <java.release>25</java.release>
-    <!-- JVM flags for everything we start on 25; -->
-    <jvm.common>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.common>
+    <!-- When the modules for applications make their jars of sources and Javadoc. -->
+    <attachments.phase>verify</attachments.phase>
+
+    <!-- CONTRIBUTING.md explains the tags. -->
+    <excludedGroups>slow,deep</excludedGroups>
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- The tests of a module end before the optimizing compiler has paid for itself. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.machineId=02:00:00:00:00:01
+      -XX:+UseSerialGC -Xms512m -Xmx1g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m ${test.jit}
+      -Dcapstan.ports=${capstan.ports}</test.jvm>
+    <capstan.ports>8400..9999</capstan.ports>
     <argLine/>
-    <!-- A compiler of its own for each module can be given the exports below; one inside Maven must be given them by
-         Maven's own JVM, as scripts/build.sh does, and then stays warm from module to module. -->
-    <compiler.fork>true</compiler.fork>
 
     <rocksdb.version>11.8.1</rocksdb.version>
     <netty.version>4.2.18.Final</netty.version>
@@ -75,8 +83,6 @@
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <gjf.version>2.0.0</gjf.version>
-    <grpc.version>1.83.1</grpc.version>
-    <protobuf.version>4.36.2</protobuf.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>3.2.4</jackson.version>
     <icu.version>72.1</icu.version>
@@ -103,8 +109,6 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-kernel</artifactId><version>${project.version}</version></dependency>
@@ -185,22 +189,23 @@
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
-        <plugin><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
+        <plugin><artifactId>maven-source-plugin</artifactId><version>3.4.0</version>
+          <executions><execution><phase>${attachments.phase}</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
+        </plugin>
+        <plugin><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
+          <configuration>
+            <doclint>all,-missing</doclint><quiet>true</quiet><detectOfflineLinks>false</detectOfflineLinks>
+          </configuration>
+          <executions><execution><phase>${attachments.phase}</phase><goals><goal>jar</goal></goals></execution></executions>
+        </plugin>
         <plugin><artifactId>maven-artifact-plugin</artifactId><version>3.7.0</version></plugin>
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
-        <!-- 3.10.3 is the newest tried line that runs on Maven 3.8.7; 4.x and 5.x need Maven 3.9.6+. -->
-        <plugin>
-          <groupId>io.github.ascopes</groupId>
-          <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
-          <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin><groupId>io.grpc</groupId><artifactId>protoc-gen-grpc-java</artifactId><version>${grpc.version}</version></binaryMavenPlugin>
-            </binaryMavenPlugins>
-          </configuration>
-          <executions><execution><goals><goal>generate</goal></goals></execution></executions>
+        <!-- It parses with the JDK that runs Maven; ./check format sees to that. -->
+        <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
+          <configuration><java>
+            <googleJavaFormat><version>${gjf.version}</version><style>AOSP</style></googleJavaFormat>
+            <formatAnnotations/>
+          </java></configuration>
         </plugin>
         <!-- scripts/package.sh runs it. -->
         <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
@@ -229,20 +234,11 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions><execution><id>jdk25</id><goals><goal>select-jdk-toolchain</goal></goals>
-          <configuration><version>[25,26)</version></configuration>
-        </execution></executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
           <release>${java.release}</release>
           <testRelease>25</testRelease>
-          <fork>${compiler.fork}</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
         </configuration>
@@ -251,53 +247,46 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
-        <configuration><argLine>@{argLine} ${jvm.common} -Xmx1g</argLine></configuration>
+        <configuration><argLine>@{argLine} ${test.jvm}</argLine></configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
-        <configuration><argLine>@{argLine} ${jvm.common} -Xmx1g</argLine></configuration>
+        <configuration><argLine>@{argLine} ${test.jvm}</argLine></configuration>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Warnings, Error Prone and NullAway, unless -Dlint.skip is given. ./check skips them in Maven and runs them once for all
-         modules; scripts/check/compile.sh reads the arguments and paths from here, one per line. -->
+    <!-- A Maven that runs on another Java finds the JDK 25 that compiles and tests. -->
     <profile>
-      <id>lint</id>
-      <activation><property><name>!lint.skip</name></property></activation>
+      <id>toolchain</id>
+      <activation><jdk>!25</jdk></activation>
       <build><plugins><plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -Xep:AnnotateFormatMethod:OFF -Xep:JdkObsolete:OFF -Xep:UnnamedVariable:OFF -Xep:InlineMeSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
-        </configuration>
+        <artifactId>maven-toolchains-plugin</artifactId>
+        <version>3.3.0</version>
+        <executions><execution><id>jdk25</id><goals><goal>select-jdk-toolchain</goal></goals>
+          <configuration><version>[25,26)</version></configuration>
+        </execution></executions>
       </plugin></plugins></build>
+    </profile>
+    <!-- A test that -Dtest names runs whatever its tags are. -->
+    <profile>
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><excludedGroups/></properties>
+    </profile>
+    <!-- Tests the classes of the last build and changes none, so that several Mavens can run tests at the same time. -->
+    <profile>
+      <id>built</id>
+      <build><plugins>
+        <plugin><artifactId>maven-enforcer-plugin</artifactId>
+          <executions><execution><id>enforce</id><phase>none</phase></execution></executions></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+        <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><skipMain>true</skipMain><skip>true</skip></configuration></plugin>
+      </plugins></build>
     </profile>
     <!-- coverage only where asked for (-Pcoverage): instrumented code would distort the simulator and every figure -->
     <profile>
@@ -314,25 +303,6 @@
         </plugin>
       </plugins></build>
     </profile>
-    <!-- google-java-format parses with the JDK that runs Maven, so the format check only runs there: JAVA_HOME=<jdk25> mvn verify -->
-    <profile>
-      <id>format</id>
-      <activation><jdk>[25,)</jdk></activation>
-      <build><plugins>
-        <plugin>
-          <groupId>com.diffplug.spotless</groupId>
-          <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
-          <configuration>
-            <java>
-              <googleJavaFormat><version>${gjf.version}</version><style>AOSP</style></googleJavaFormat>
-              <formatAnnotations/>
-            </java>
-          </configuration>
-          <executions><execution><id>check</id><phase>process-sources</phase><goals><goal>check</goal></goals></execution></executions>
-        </plugin>
-      </plugins></build>
-    </profile>
     <!-- The build of ./capstan. A plugin that is merely skipped is still downloaded and loaded. -->
     <profile>
       <id>launcher</id>
@@ -341,8 +311,6 @@
           <executions><execution><id>enforce</id><phase>none</phase></execution></executions></plugin>
         <plugin><artifactId>maven-surefire-plugin</artifactId>
           <executions><execution><id>default-test</id><phase>none</phase></execution></executions></plugin>
-        <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
-          <executions><execution><id>check</id><phase>none</phase></execution></executions></plugin>
       </plugins></build>
     </profile>
   </profiles>

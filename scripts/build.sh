@@ -19,9 +19,7 @@ small_objects=-XX:+UseCompactObjectHeaders # not for JVMs that use a start-up ca
 quick_jit='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m'
 # For code that runs a few minutes it pays, if it inlines little.
 optimizing_jit='-XX:FreqInlineSize=50 -XX:InlineSmallCode=600 -XX:Tier3DelayOn=1 -XX:Tier3DelayOff=0'
-jit=$quick_jit # what Maven, javac and JUnit get, unless their caller sets another
-# Verifying the classes that it loads takes a tenth of a short JVM's time.
-trusted_classes='-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote'
+jit=$quick_jit # what Maven gets, unless its caller sets another
 
 say() { printf 'capstan: %s\n' "$*" >&2; }
 
@@ -62,25 +60,24 @@ with_folder_lock() {
     return "$status"
 }
 
-# What Error Prone wants of the JVM that it runs in.
-error_prone_jvm() {
-    local part
-    for part in api file main model parser processing tree util; do
-        printf ' --add-exports=jdk.compiler/com.sun.tools.javac.%s=ALL-UNNAMED' "$part"
-    done
-    for part in code comp; do
-        printf ' --add-opens=jdk.compiler/com.sun.tools.javac.%s=ALL-UNNAMED' "$part"
-    done
-    printf ' --sun-misc-unsafe-memory-access=allow'
-}
-
-# Maven on the JDK 25, with the compiler inside it and two modules at a time.
+# Maven on the JDK 25, where the compiler runs inside it and stays warm. It builds several modules at a time.
 maven() {
-    local options="$jit $serial_heap $small_objects $trusted_classes"
+    local options="$jit $serial_heap $small_objects"
     # The user's own heap size or collector could contradict these, and the JVM would not start.
     case ${MAVEN_OPTS:-} in *-X*) options=$quick_jit ;; esac
-    JAVA_HOME=$JDK25 JAVA25_HOME=$JDK25 MAVEN_OPTS="$options ${MAVEN_OPTS:-}$(error_prone_jvm)" \
-        mvn --batch-mode -ntp -T2 -Dcompiler.fork=false -f "$root/pom.xml" "$@" </dev/null
+    JAVA_HOME=$JDK25 MAVEN_OPTS="$options --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${MAVEN_OPTS:-}" \
+        mvn --batch-mode -ntp -T"${modules_at_once:-3}" -f "$root/pom.xml" "$@" </dev/null
+}
+
+# Compiles a module's tests, and prints their class path.
+test_classpath() { # MODULE
+    local target=$root/$1/target
+    with_build_lock maven -q -pl "$1" -am test-compile dependency:build-classpath -Dmdep.outputFile=target/test-classpath >&2 &&
+        printf '%s\n' "$target/test-classes:$target/classes:$(<"$target/test-classpath")"
+}
+
+project_version() {
+    sed -n 's|^  <version>\(.*\)</version>|\1|p' "$root/pom.xml"
 }
 
 # What a build is made of. A folder's own time tells of files that were removed.
@@ -110,7 +107,7 @@ keep_build() {
             *) ln -L "$jar" "$entry" 2>/dev/null || cp "$jar" "$entry" || return 1 ;;
         esac
         classpath=$classpath:$entry
-    done < <(ls "$root"/apps/cli/target/capstan-cli-*.jar && tr ':' '\n' <"$root/apps/cli/target/classpath")
+    done < <(echo "$root/apps/cli/target/capstan-cli-$(project_version).jar" && tr ':' '\n' <"$root/apps/cli/target/classpath")
     printf '%s\n' "${classpath#:}" >"$folder/classpath"
     describe_commit >"$folder/commit"
     mv "$stamp" "$folder/stamp" || return 1

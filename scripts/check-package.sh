@@ -71,6 +71,12 @@ version() {
     [ "$(packed --version)" = "$(CAPSTAN_STARTUP_CACHE=off "$root/capstan" --version)" ]
 }
 
+ignores_other_jars() {
+    : >"$package/lib/capstan-core-0.1.0-SNAPSHOT.jar"
+    options=-XshowSettings:properties packed --version >"$work/said" 2>&1 &&
+        grep -q lib/capstan-core- "$work/said" && ! grep SNAPSHOT.jar "$work/said"
+}
+
 ready() {
     server=$(sed -n 's/^ready: //p' "$work/demo.out")
     [ -n "$server" ] || ! kill -0 "$demo" 2>/dev/null
@@ -186,6 +192,7 @@ unpack_debian() {
 
 unpack
 must "it tells the version that was packed" version
+must "jars of an earlier release in its folder are not loaded" ignores_other_jars
 must "a demo gets ready" runs_a_demo
 must "rows go in, through a pipe, and out, the same bytes" moves_rows
 must "SIGTERM ends the demo well" ends_at_sigterm

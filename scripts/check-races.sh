@@ -9,18 +9,15 @@ cd "$root"
 . scripts/jdk25.sh
 . scripts/build.sh
 . scripts/startup.sh
-. scripts/check/compile.sh
 
 schedules=${1:-2000}
 sources=apps/server/src
 reports=$state/races
 passed=0 failed=0
 
-fray_libraries() { # NAME GROUP:ARTIFACT...
-    local each
-    for each in "${@:2}"; do
-        echo "<dependency><groupId>${each%:*}</groupId><artifactId>${each#*:}</artifactId><version>\${fray.version}</version></dependency>"
-    done | library_path "$1"
+fray_libraries() { # PROFILE
+    root=$root/scripts/races maven -q -P"$1" dependency:build-classpath -Dmdep.outputFile="$state/$1.classpath" >&2 &&
+        cat "$state/$1.classpath"
 }
 
 jars_named() { tr : '\n' <<<"$fray:$linker" | grep -E "/($1)[^/]*$" | sort -u | paste -sd:; }
@@ -68,9 +65,9 @@ require_jdk25
 require_maven
 ./capstan --version >/dev/null
 product=$(<"$(current_build)/classpath")
-fray=$(fray_libraries fray org.pastalab.fray:fray-{core,jvmti-linux-x8664})
-linker=$(fray_libraries fray-linker org.pastalab.fray.instrumentation:fray-instrumentation-jdk)
-jdk=$compiled/fray-linker/jdk
+fray=$(fray_libraries fray)
+linker=$(fray_libraries fray-linker)
+jdk=$state/fray-jdk-$(cksum <<<"$linker" | cut -d' ' -f1)
 link_jdk
 mapfile -t scenarios < <(find "$sources/test" -name '*Races.java' | sort)
 rm -rf "$reports"

@@ -14,19 +14,17 @@ into=${1:-$root/target}
 CAPSTAN_STARTUP_CACHE=off "$root/capstan" --version >&2
 build=$(current_build)
 
-version=$(ls "$build"/lib/capstan-cli-*.jar)
-version=${version##*/capstan-cli-}
-version=${version%.jar}
-name=capstan-$version
+name=capstan-$(project_version)
 
 . "$root/scripts/temporary.sh"
 work=$(temporary_folder)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/$name/scripts" "$into"
 cp -R "$build/lib" "$work/$name/lib"
+tr : '\n' <"$build/classpath" | sed 's|.*/|lib/|' >"$work/$name/jars"
 cp "$build/commit" "$work/$name/commit"
 cp "$root"/scripts/{jdk25,locale,startup}.sh "$work/$name/scripts/"
-cp -R "$root/capstan" "$root/deploy" "$root/docs" "$root/README.md" "$root/CHANGELOG.md" "$root/LICENSE" "$work/$name/"
+cp -R "$root"/{capstan,deploy,docs,README.md,CHANGELOG.md,SECURITY.md,LICENSE} "$work/$name/"
 require_jdk25
 with_build_lock maven -q -pl apps/cli -am org.cyclonedx:cyclonedx-maven-plugin:makeAggregateBom >&2
 cp "$root/target/sbom.cdx.json" "$work/$name/"

@@ -6,11 +6,15 @@
   <parent>
     <groupId>io.capstan</groupId>
     <artifactId>capstan-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.5.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>capstan-core</artifactId>
   <name>Capstan core: vocabulary and contracts</name>
   <!-- Applications load this module, and may run on Java 21. -->
   <properties><java.release>21</java.release></properties>
+  <build><plugins>
+    <plugin><artifactId>maven-source-plugin</artifactId></plugin>
+    <plugin><artifactId>maven-javadoc-plugin</artifactId></plugin>
+  </plugins></build>
 </project>

@@ -5,7 +5,7 @@
 # Each takes less than two minutes. WARM and COUNT are the seconds before and of each measurement.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
-for part in jdk25 build compile; do . "$root/scripts/$part.sh"; done
+for part in jdk25 build; do . "$root/scripts/$part.sh"; done
 require_jdk25
 command -v chromium >/dev/null || fail "chromium is not on the PATH"
 size=${1:-small}
@@ -47,10 +47,10 @@ add_ten_viewers() { # CURL-ARGUMENT...
 in_java() { # ARGUMENT...
     # shellcheck disable=SC2086
     "$JDK25/bin/java" $quick_jit --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-        -cp "$(<"$(current_build)/classpath"):$(test_libraries)" \
-        "$root/testing/acceptance/src/test/java/io/capstan/acceptance/console/ConsoleBenchmark.java" "$@"
+        -cp "$classpath" io.capstan.acceptance.console.ConsoleBenchmark "$@"
 }
 
+classpath=$(test_classpath testing/acceptance)
 machine
 begin_cluster --faults-allowed
 console=http://127.0.0.1:$((native[1] - 320))/console

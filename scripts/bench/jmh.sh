@@ -10,16 +10,10 @@ root=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$root/scripts/build.sh"
 require_jdk25 && require_maven || exit 1
 
-mkdir -p "$state"
-if ! with_build_lock maven -q -Dspotless.check.skip=true -pl testing/bench -am test-compile \
-    dependency:build-classpath -Dmdep.outputFile=target/test-classpath -Dmdep.pathSeparator=: \
-    -DincludeScope=test >"$state/jmh-build.log" 2>&1; then
-    echo "the build failed; see $state/jmh-build.log" >&2
-    exit 1
-fi
+classpath=$(test_classpath testing/bench)
 
 flags='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g'
 cd "$root/testing/bench"
 # shellcheck disable=SC2086
-exec "$JDK25/bin/java" $flags -cp "target/test-classes:target/classes:$(<target/test-classpath)" \
+exec "$JDK25/bin/java" $flags -cp "$classpath" \
     org.openjdk.jmh.Main -jvm "$JDK25/bin/java" -jvmArgs "$flags" "$@"

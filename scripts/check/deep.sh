@@ -1,28 +1,30 @@
-# Sourced by check after the other parts: the stages of ./check deep, and the order in which they run.
+# Sourced by check: the stages of ./check deep, and the order in which they run.
 #
 # The record has a file for each stage: when it last passed, how many seconds it needs, and how its last run ended. It
 # lies outside the clone, so that a new clone continues where another has stopped.
+
+. scripts/check/ci.sh
 
 record=${CAPSTAN_CHECK_RECORD:-${XDG_STATE_HOME:-$HOME/.local/state}/capstan/deep-check}
 mutant_groups=16
 
 # Prints a line for each stage: its name, and its command.
 deep_stages() {
-    local name
+    local name command
     for name in $(campaign_names); do
         echo "$name long_simulation sim campaigns $name --whole"
         echo "fresh-$name long_simulation sim campaigns $name --fresh"
     done
     for name in $(seq "$mutant_groups"); do echo "mutants-$name mutant_group $name"; done
-    for name in $(scripts/live/verify-cards.sh --list); do echo "cards-$name scripts/live/verify-cards.sh $name"; done
-    for name in $(live_scripts); do
-        # Some scripts have the name of a campaign.
+    live_stages | while read -r name command; do
+        # Some have the name of a campaign.
         if grep -qxF "$name" <<<"$(campaign_names)"; then printf live-; fi
-        echo "$name scripts/live/$name.sh"
+        echo "$name $command"
     done
     cat <<'END'
 package scripts/check-package.sh
-api scripts/check-api.sh
+api named_tests ReleasedApiTest
+client client
 races scripts/check-races.sh
 survival scripts/survive.sh 100000
 process-tests thoroughly process_tests
@@ -33,21 +35,41 @@ balancer-model balancer_model
 determinism determinism
 scenarios scenarios
 operations long_simulation sim operator --table --page docs/testing/operator.md
-lint lint_all
+lint lint
 format format
 END
 }
 
-# The scripts in scripts/live, without the three that only the others use, and one that has a stage for each run.
-live_scripts() {
-    basename -s .sh scripts/live/*.sh | grep -vxE 'cluster|pgbench|verdicts|verify-cards'
+# The tests of the package `live`, where FullDiskIT is the stage full-disk, and the scripts that no other sources.
+live_stages() {
+    local name
+    for name in $(basename -s .java testing/acceptance/src/test/java/io/capstan/acceptance/live/*IT.java); do
+        echo "$(sed 's/IT$//; s/\(.\)\([A-Z]\)/\1-\2/g' <<<"$name" | tr '[:upper:]' '[:lower:]') live_tests live/$name"
+    done
+    for name in $(basename -s .sh scripts/live/*.sh | grep -vxE 'cluster|pgbench|verdicts'); do
+        echo "$name scripts/live/$name.sh"
+    done
+}
+
+live_tests() { thoroughly with_startup_cache named_tests "$1"; }
+
+# With the tests that are tagged `deep`, and with ten times as many generated cases.
+thoroughly() { # COMMAND...
+    selection='-Dcapstan.rounds=10' "$@"
+}
+
+# The balancer's tests with more seeds, and with a model of the largest cluster that the manual describes.
+balancer_model() {
+    selection='' run_tests balancer "$(packages placement/balance)" -Dtest.jit="$optimizing_jit" \
+        -Dcapstan.balance.seeds=300 -Dcapstan.balance.nodes=200 -Dcapstan.balance.shards=50000
 }
 
 # The stage with this name, or those of a group. Without a name, all.
 stages_named() { # NAME
     deep_stages | awk -v name="${1/#drawn-seeds/fresh}" '
         name == "" || $1 == name || $1 == "live-" name ||
-        (name ~ /^(cards|fresh|mutants)$/ && index($1, name "-") == 1) || (name == "live" && $2 ~ /^scripts\/live/)'
+        (name ~ /^(cards|fresh|mutants)$/ && index($1, name "-") == 1) || (name == "live" && $2 ~ /^(scripts\/)?live/)'
+    awk -v name="${1#live-}" '/^[a-z]/ && $1 == name { print $1, "live_tests", $2 }' scripts/check/stage-aliases.txt
 }
 
 # Sets passed_at, needs_seconds and last_end.
@@ -128,3 +150,28 @@ end_group() { # GROUP
     for _ in $(seq 50); do kill -0 -- "-$1" || return 0; sleep 0.2; done
     kill -KILL -- "-$1" || true
 } 2>/dev/null
+
+# Sets only and seconds.
+read_deep_arguments() {
+    only='' seconds=999999999
+    while [ "$#" -gt 0 ]; do
+        case $1 in
+            help | -h | --help) usage; deep_stages | cut -d' ' -f1 | xargs | fold -s -w 100; exit ;;
+            status) show_record; exit ;;
+            --for=*) set -- "$1" --for "${1#*=}" "${@:2}" ;;
+            --for) seconds=$(seconds_of "${2:-}") || refuse "--for takes a time such as 90s, 20m or 1h30m, not '${2:-}'"; shift ;;
+            *)
+                [ -z "$only" ] || refuse "name one stage, not '$only' and '$1'"
+                [ -n "$(stages_named "$1")" ] || refuse "there is no stage '$1'; ./check deep help lists them"
+                only=$1
+                ;;
+        esac
+        shift
+    done
+}
+
+check_deep() {
+    build_stage build with_build_lock maven_and_keep -DskipTests package
+    stage startup-cache with_startup_cache true
+    run_deep_stages "$only" "$seconds"
+}

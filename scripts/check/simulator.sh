@@ -1,4 +1,4 @@
-# Sourced by check after stages.sh: the stages that run the simulator. Expects $work, a temporary folder.
+# Sourced after stages.sh: the stages that run the simulator. Expects $work, a temporary folder.
 
 # It reads the list itself, so that naming the stages needs no build.
 campaign_names() {
@@ -31,9 +31,9 @@ END
 in_two_jvms() { # ARGUMENT...
     local one other
     echo "./capstan sim $*"
-    one=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=1 -Xmx600m -XX:+UseSerialGC $quick_jit $trusted_classes
+    one=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=1 -Xmx600m -XX:+UseSerialGC $quick_jit
         -Duser.language=tr -Duser.country=TR -Duser.timezone=Asia/Kolkata -Dfile.encoding=ISO-8859-1" trace_hashes "$@") &&
-        other=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -Xmx2g -XX:+UseParallelGC
+        other=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -Xmx2g -XX:+UseParallelGC $optimizing_jit
         -Duser.language=ar -Duser.country=EG -Duser.timezone=America/St_Johns" trace_hashes "$@") || return 1
     printf 'one JVM:\n%s\nanother JVM:\n%s\n' "$one" "$other"
     [ "$one" = "$other" ]

@@ -1,8 +1,8 @@
-# Sourced by check after build.sh: runs stages, alone or at the same time, and counts their results. Expects $logs, an
-# empty folder.
+# Sourced by check for `ci` and `deep`: runs stages, alone or at the same time, and counts their results.
 #
 # A stage counts as the line `N passed, N failed[, N skipped]` that it ends with says, or else as one.
 
+logs=$state/check
 progress_seconds=20
 
 # stage NAME COMMAND...: runs the command, keeps its output in a log, and shows the end of the log if it fails.
@@ -19,7 +19,7 @@ stage() {
     echo "$verdict" >"$files.verdict"
 }
 
-# Says which stages are at work, and how many tests they have done, until the check ends.
+# Says which stages are at work, and how many test classes they have done, until the check ends.
 report_progress() {
     local due=$((SECONDS + progress_seconds))
     while [ -d "$work" ] && kill -0 $$ 2>/dev/null; do
@@ -34,8 +34,8 @@ running_stages() {
     local counts tests
     for counts in "$logs"/*.counts; do
         [ ! -e "${counts%.counts}.verdict" ] || continue
-        tests=$(grep -cs ' :: SUCCESSFUL$' "${counts%.counts}.log") || tests=''
-        echo "$(basename "$counts" .counts)${tests:+ ($tests tests)}"
+        tests=$(grep -cs 'Tests run: .* -- in ' "${counts%.counts}.log") || tests=''
+        echo "$(basename "$counts" .counts)${tests:+ ($tests classes)}"
     done
 }
 
@@ -50,8 +50,8 @@ stage_counts() { # LOG VERDICT
 # The tests that have failed, or else the end of the log.
 show_end() {
     echo "  --- from $1:"
-    { grep -vE '^\s+at |^\s+(org|java)\.\S+\(.*\)$|^\[INFO\]|^WARNING: | :: (STARTED|SUCCESSFUL)$|^\s*$' "$1" || true; } >"$1.short"
-    { grep -m 10 -A 8 ' :: FAILED$' "$1.short" || tail -n 40 "$1.short"; } | sed 's/^/  | /'
+    { grep -vE '^\s+at |^\s+(org|java)\.\S+\(.*\)$|^\[INFO\]|^WARNING: |^\s*$' "$1" || true; } >"$1.short"
+    { grep -m 10 -A 8 ' <<< [A-Z]*!$' "$1.short" || tail -n 40 "$1.short"; } | sed 's/^/  | /'
 }
 
 # together FUNCTION...: runs them at the same time, each in its own shell, and waits for all.
@@ -80,6 +80,23 @@ finish() {
     exit
 }
 
-finish_if_failed() {
+# Runs the command, which starts stages, and ends with their sum. They may use $work, a temporary folder.
+with_stages() { # COMMAND...
+    rm -rf "$logs"
+    mkdir -p "$logs"
+    work=$(temporary_folder)
+    trap 'rm -rf "$work"' EXIT
+    report_progress &
+    reporter=$!
+    disown
+    "$@"
+    finish
+}
+
+# A stage that all others need. Sets build and jars.
+build_stage() { # NAME COMMAND...
+    stage "$@"
     total >/dev/null || finish
+    build=$(current_build)
+    jars=$(<"$build/classpath")
 }

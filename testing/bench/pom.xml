@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.capstan</groupId>
     <artifactId>capstan-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.5.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>capstan-bench</artifactId>
@@ -26,7 +26,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions><execution><id>default-testCompile</id>
           <configuration>
-            <annotationProcessorPaths combine.children="append">
+            <annotationProcessorPaths>
               <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
             </annotationProcessorPaths>
           </configuration>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.capstan</groupId>
     <artifactId>capstan-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.5.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>capstan-junit</artifactId>
@@ -16,4 +16,8 @@
   <dependencies>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
   </dependencies>
+  <build><plugins>
+    <plugin><artifactId>maven-source-plugin</artifactId></plugin>
+    <plugin><artifactId>maven-javadoc-plugin</artifactId></plugin>
+  </plugins></build>
 </project>

@@ -14,14 +14,12 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests commands that need a cluster, with invalid arguments or without a cluster.
-@Tag("slow")
 class ClusterCommandsTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

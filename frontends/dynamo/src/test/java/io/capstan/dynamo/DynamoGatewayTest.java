@@ -8,10 +8,8 @@ import io.capstan.sim.gateway.HttpCall;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class DynamoGatewayTest {
     private final SimulatedDynamo dynamo = new SimulatedDynamo(1);
 

@@ -15,7 +15,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// | `= members` | the whole answer |
 /// | `~ members` | a part of the answer; `null` stands for an absent member |
 /// | `! Type message` | the error, with a part of its message |
-@Tag("slow")
 class TranscriptsTest {
     @ParameterizedTest
     @ValueSource(

@@ -10,10 +10,8 @@ import io.capstan.etcd.watch.Watchers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class BrokenDeliveryTest {
     private final SimulatedEtcd etcd = new SimulatedEtcd(1);
     private final List<Long> compactions = new ArrayList<>();

@@ -26,12 +26,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// Calls in gRPC to three simulated nodes. The tests share them, so each has keys of its own.
-@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EtcdGatewayTest {
     private final GatewayCluster cluster =

@@ -14,9 +14,11 @@ import io.capstan.kernel.memory.MemoryAccount;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.sim.gateway.HttpCall;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Calls on a keyspace of 6 MB, while others hold most of the node's memory.
+@Tag("slow")
 class GatewayMemoryTest {
     private final SimulatedEtcd etcd = new SimulatedEtcd(1);
     private final NodeMemory memory = etcd.node().memory();

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.sqlsim.process.SqlConnection;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A sequence whose counter is logged ahead of its values.
+@Tag("slow")
 class GeneratedKeysTest extends SimulatedSqlCases {
     private static final String INSERT = "insert into t default values returning id";
 

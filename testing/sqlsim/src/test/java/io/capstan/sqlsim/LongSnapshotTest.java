@@ -13,11 +13,9 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// SQL that outlasts a `version_age` of one second, on three simulated nodes.
-@Tag("slow")
 class LongSnapshotTest extends SimulatedSqlCases {
     private static final String SUM = "select sum(n) from t";
 

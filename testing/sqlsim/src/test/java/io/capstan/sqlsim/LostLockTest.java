@@ -9,13 +9,11 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Locks end with their lease, so another transaction can change a row that a session has locked.
-@Tag("slow")
 class LostLockTest extends SimulatedSqlCases {
     @ParameterizedTest
     @ValueSource(strings = {"unique (n)", "exclude (n with =)"})

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The table `near` and tenant 7 of `tenants` lie in `r3`.
+@Tag("slow")
 class RegionAloneTest extends RegionCases {
     private static final List<String> REGIONAL = List.of("near", "tenants");
     private static final String COLUMNS = " (t int, id int, n int, primary key (t, id)) with ";

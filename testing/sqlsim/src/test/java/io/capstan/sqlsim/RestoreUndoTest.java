@@ -25,10 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class RestoreUndoTest extends SimulatedSqlCases {
     private static final Bytes KEY = Bytes.utf8("k");
 

@@ -15,12 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A backup of a later cluster version meets a cluster whose upgrade is not finished.
-@Tag("slow")
 class RestoreVersionTest extends SimulatedSqlCases {
     private final SimulatedSqlCases older = new SimulatedSqlCases() {};
     private final MemoryLocation files = new MemoryLocation();

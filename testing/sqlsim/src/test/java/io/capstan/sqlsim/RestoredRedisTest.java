@@ -33,11 +33,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a restore does to Redis's databases. Plain rows stand for their keys and their state.
-@Tag("slow")
 class RestoredRedisTest extends SimulatedSqlCases {
     private static final Bytes KEY = Bytes.ofLong(0).concat(Bytes.utf8("d"));
     private static final Bytes SAVED = Bytes.utf8("saved");

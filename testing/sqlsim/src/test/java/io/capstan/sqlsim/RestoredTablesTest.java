@@ -39,11 +39,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a backup keeps beside the values of rows.
-@Tag("slow")
 class RestoredTablesTest extends SimulatedSqlCases {
     private static final Bytes KEY = Bytes.utf8("12345678k");
     private static final Bytes OTHER = Bytes.utf8("other");

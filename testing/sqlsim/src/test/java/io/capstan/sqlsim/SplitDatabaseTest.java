@@ -29,11 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A database whose table `t` is split at 100, and a session that has used the second shard.
-@Tag("slow")
 class SplitDatabaseTest extends SimulatedSqlCases {
     private static final String UPDATE = "update t set n = n + 1 where id = 150";
     private static final String SELECT = "select n from t where id = 150";

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A transaction stays open while another database takes the name of its own.
-@Tag("slow")
 class SwappedDatabaseTest extends SimulatedSqlCases {
     @ParameterizedTest
     @ValueSource(strings = {"SELECT setval('t_id_seq', 1)", "SELECT nextval('t_id_seq')"})

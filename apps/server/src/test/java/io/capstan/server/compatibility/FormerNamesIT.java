@@ -6,10 +6,12 @@ import io.capstan.server.local.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Programs that were written against the first release compile and run.
+@Tag("slow")
 class FormerNamesIT {
     @TempDir Path folder;
 

@@ -29,10 +29,12 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests three real nodes on loopback with the real client.
+@Tag("slow")
 class LocalClusterIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -38,12 +38,14 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests read options, receipts and sessions on three real nodes.
+@Tag("slow")
 class ReadOptionsIT {
     private static final Bytes KEY = Bytes.utf8("counter");
 

@@ -41,10 +41,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests `/metrics` of three real nodes.
+@Tag("slow")
 class MetricsIT {
     private static final long PATIENCE_NANOS = 30_000_000_000L;
     private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) .*");

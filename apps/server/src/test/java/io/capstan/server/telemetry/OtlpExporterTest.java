@@ -19,9 +19,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the export of spans and log lines to a collector.
+@Tag("slow")
 class OtlpExporterTest {
     private static final ActorAddress ROUTER = ActorAddress.ofNode(new NodeId(1));
     private static final int HTTP_OK = 200;

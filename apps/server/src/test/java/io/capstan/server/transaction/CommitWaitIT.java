@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tables with `commit_wait=on` through the public client, on real nodes.
+@Tag("slow")
 class CommitWaitIT {
     private static final Bytes KEY = utf8("k");
     private static final Bytes OTHER = utf8("other");

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// compares the result with the table in `docs/use/transactions.md`.
 ///
 /// Row 1 starts as 10 and row 2 as 20. Odd and even rows are in different shards.
+@Tag("slow")
 class HermitageIT {
     private record Anomaly(String name, String meaning, Predicate<Case> occurs) {}
 

@@ -22,12 +22,14 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Rows with their own expiry through the public client, on real nodes.
+@Tag("slow")
 class RowExpiryIT {
     private static final Bytes KEY = utf8("k");
     private static final Bytes OTHER = utf8("other");

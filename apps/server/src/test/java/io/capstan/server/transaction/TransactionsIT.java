@@ -41,10 +41,12 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Transactions through the public client, on real nodes.
+@Tag("slow")
 class TransactionsIT {
     private static TransactionCluster cluster;
     private static CapstanClient client;

@@ -14,10 +14,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random histories of three replicas, with retries at other replicas and old rows that arrive
 /// late. A model that forgets nothing says what each replica must show.
+@Tag("slow")
 class MergeLawsTest {
     private static final int SEEDS = Integer.getInteger("crdt.seeds", 25);
     private static final int STEPS = 72;

@@ -10,9 +10,11 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A counter whose replicas are separated for longer than its row can remember.
+@Tag("slow")
 class UpdateArchiveTest {
     private final Replica a = new Replica(1);
     private final Replica b = new Replica(2);

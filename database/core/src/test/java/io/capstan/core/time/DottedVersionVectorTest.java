@@ -13,9 +13,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares with a model that stores the complete set of events that each version has seen.
+@Tag("slow")
 class DottedVersionVectorTest {
     private static final WriterIncarnation A = new WriterIncarnation(new ReplicaId(1), 1);
     private static final WriterIncarnation B = new WriterIncarnation(new ReplicaId(2), 1);

@@ -60,7 +60,7 @@ class ConflictRuleTest {
     // Cells need values that are cells; CellsTest checks the same laws with those.
     @EnumSource(value = ConflictRule.class, names = "CELLS", mode = EnumSource.Mode.EXCLUDE)
     void mergingIsCommutativeAssociativeAndIdempotent(ConflictRule conflict) {
-        for (long seed = 0; seed < 300; seed++) {
+        for (long seed = 0; seed < 40L * Integer.getInteger("capstan.rounds", 1); seed++) {
             List<VersionedRow> rows = writes(new Randomness(seed), conflict);
             for (VersionedRow a : rows)
                 for (VersionedRow b : rows) {

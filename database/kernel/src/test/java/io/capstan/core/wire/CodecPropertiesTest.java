@@ -12,13 +12,11 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks the rules of [Codec] for every codec of this module and every record type that it
 /// encodes.
-@Tag("slow")
 class CodecPropertiesTest {
     private static final int ROUNDS = Integer.getInteger("capstan.rounds", 1);
     private static final int VALUES_PER_KIND = 40 * ROUNDS;

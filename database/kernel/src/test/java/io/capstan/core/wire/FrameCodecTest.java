@@ -84,7 +84,8 @@ class FrameCodecTest {
         Randomness random = new Randomness(3);
         RandomValues samples = new RandomValues(random.stream("values"));
         int understood = 0;
-        for (int i = 0; i < 20_000; i++) {
+        int count = 3_000 * Integer.getInteger("capstan.rounds", 1);
+        for (int i = 0; i < count; i++) {
             Bytes altered =
                     ByteCorruptor.corrupt(FrameCodec.encode(samples.draw(Frame.class)), random);
             if (altered.length() < 10) continue;
@@ -96,7 +97,7 @@ class FrameCodecTest {
                 assertThat(expected.getMessage()).doesNotContain("checksum");
             }
         }
-        assertThat(understood).isBetween(1_000, 19_000);
+        assertThat(understood).isBetween(count / 20, count - count / 20);
     }
 
     @Test

@@ -7,11 +7,9 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.node.harness.TestNode;
 import java.util.SortedMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two processes run from copies of one data folder.
-@Tag("slow")
 class CopiedFolderTest extends ClusterWithRows {
     @Test
     void theCopyOfARunningNodeEndsBeforeItIsReady() {

@@ -8,11 +8,9 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.harness.TestNode;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes return with their data under other addresses.
-@Tag("slow")
 class NewAddressesTest extends ClusterWithRows {
     private void restartAt(String... addresses) {
         for (int i = 0; i < addresses.length; i++) {

@@ -16,13 +16,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node starts from an old copy of its data folder.
-@Tag("slow")
 class RestoredFolderTest extends ClusterWithRows {
     private void restore(TestNode node, TestNode backup) {
         cluster.kill(node.name);

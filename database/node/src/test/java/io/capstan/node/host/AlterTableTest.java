@@ -36,13 +36,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Changes of a table's policy while nodes learn of them at different times.
-@Tag("slow")
 class AlterTableTest {
     private static final String QUORUM = "replication=quorum conflict=lww ";
     private static final String ONE_COPY = QUORUM + "read_quorum=one write_quorum=one ";

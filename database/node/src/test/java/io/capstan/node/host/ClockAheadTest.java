@@ -9,11 +9,9 @@ import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node whose wall clock was an hour ahead for a short time.
-@Tag("slow")
 class ClockAheadTest {
     private final TestCluster world = new TestCluster(3);
     private final TestClient client = world.client();

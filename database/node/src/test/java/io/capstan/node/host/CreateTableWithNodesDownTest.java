@@ -12,11 +12,9 @@ import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The outcome of creating a table while nodes are down.
-@Tag("slow")
 class CreateTableWithNodesDownTest {
     private final TestCluster world = new TestCluster(3);
     private final TestClient client = world.client();

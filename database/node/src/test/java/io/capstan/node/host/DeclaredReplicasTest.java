@@ -17,11 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The founders n1 to n3 name no region; nodes that join are in `us`.
-@Tag("slow")
 class DeclaredReplicasTest {
     private final JobCluster cluster = new JobCluster(3, JobCluster.RAFT);
 

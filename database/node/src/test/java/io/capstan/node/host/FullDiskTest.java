@@ -20,13 +20,11 @@ import io.capstan.node.harness.TestNode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a cluster accepts while its disks are full.
-@Tag("slow")
 class FullDiskTest {
     private static final ShardId SHARD = new ShardId(2);
     private static final long LITTLE = 64 << 20;

@@ -17,12 +17,10 @@ import io.capstan.node.harness.TestNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `local_majority` in a simulated cluster. n1 to n3 are in `eu` and hold the table `carts`, which
 /// uses majorities at first. n4 and n5 are in `us`.
-@Tag("slow")
 class LocalQuorumsTest {
     private static final String LOCAL =
             JobCluster.QUORUM + " read_quorum=local_majority write_quorum=local_majority";

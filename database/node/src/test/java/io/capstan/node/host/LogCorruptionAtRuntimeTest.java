@@ -8,11 +8,9 @@ import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
 import io.capstan.storage.log.LogOptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A log that is damaged while its node runs.
-@Tag("slow")
 class LogCorruptionAtRuntimeTest {
     private static final ShardId QUIET = new ShardId(2);
 

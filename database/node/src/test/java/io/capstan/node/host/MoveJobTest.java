@@ -15,13 +15,11 @@ import io.capstan.core.request.AdminOperation.MoveReplica;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.harness.TestNode;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Jobs that move a replica or the leadership, and what every job can do.
-@Tag("slow")
 class MoveJobTest {
     private static Job move(JobCluster cluster) {
         return cluster.start(new MoveReplica(SHARD, cluster.id("n3"), cluster.id("n4")));

@@ -17,11 +17,9 @@ import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// How a node reacts to faults of its disk, store and network.
-@Tag("slow")
 class NodeFaultsTest {
     private static final ShardId SHARD = new ShardId(2);
 

@@ -10,11 +10,9 @@ import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
 import java.time.Duration;
 import java.util.SortedMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node lost records of some of its replicas, and gets new ones in their place.
-@Tag("slow")
 class ReplicaReplacementTest {
     private final TestCluster world = new TestCluster(3);
     private final TestClient client = world.client();

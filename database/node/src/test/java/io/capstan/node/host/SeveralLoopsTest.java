@@ -43,10 +43,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class SeveralLoopsTest {
     private static final List<String> KEYS = IntStream.range(0, 24).mapToObj(i -> "k" + i).toList();
 

@@ -19,11 +19,9 @@ import io.capstan.node.harness.TestNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Spare replicas in a whole cluster.
-@Tag("slow")
 class SpareReplicasTest {
     private static final TablePolicy SLOPPY =
             PolicyOptions.parse(

@@ -28,13 +28,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The system group follows the size of its cluster.
-@Tag("slow")
 class SystemGroupTest {
 
     private TestCluster cluster = new TestCluster(1);

@@ -24,12 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three whole nodes: bootstrap, tables, requests through each of them, and the loss of one of them
 /// for a while.
-@Tag("slow")
 class ThreeNodeClusterTest {
     private final TestCluster world = new TestCluster(3);
     private final TestClient client = world.client();

@@ -29,11 +29,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Old versions that a reader holds, while the replicas that could serve it come and go.
-@Tag("slow")
 class VersionHoldTest {
     private static final Duration LONG_AFTER_VERSION_AGE = Duration.ofSeconds(20);
 

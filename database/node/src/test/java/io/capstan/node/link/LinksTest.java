@@ -13,10 +13,8 @@ import io.capstan.node.host.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class LinksTest {
     private static final Duration DETECTION = Duration.ofSeconds(6);
 

@@ -28,13 +28,11 @@ import io.capstan.storage.shard.ShardStore;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Holes in stores, and damaged or shortened logs.
-@Tag("slow")
 class DamageTest {
     private static final String QUORUM = "replication=quorum conflict=lww";
     private static final String MULTI = "replication=multi_primary conflict=lww";

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class OldVersionGcTest {
     private final MemoryStore store = new MemoryStore();
     private ShardStore shard = ShardFixtures.create(store, Partitioning.RANGE);

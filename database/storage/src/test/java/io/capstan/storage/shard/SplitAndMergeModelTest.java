@@ -49,7 +49,9 @@ class SplitAndMergeModelTest {
     /// In seed 337 a range is cleared while the collector is in the middle of a deleted row.
     static LongStream seeds() {
         return LongStream.concat(
-                LongStream.of(337), LongStream.rangeClosed(1, Long.getLong("seeds", 40)));
+                LongStream.of(337),
+                LongStream.rangeClosed(
+                        1, Long.getLong("seeds", 10L * Integer.getInteger("capstan.rounds", 1))));
     }
 
     @ParameterizedTest

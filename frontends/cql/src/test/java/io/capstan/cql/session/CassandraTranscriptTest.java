@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// messages. A line with `instead` is an intended difference, of which only the code is compared.
 ///
 /// `scripts/live/cql-compared.sh` says how to record the files.
+@Tag("slow")
 class CassandraTranscriptTest {
     @ParameterizedTest
     @ValueSource(strings = {"cases.jsonl", "generated.jsonl.gz"})

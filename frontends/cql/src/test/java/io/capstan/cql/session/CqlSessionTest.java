@@ -18,12 +18,10 @@ import io.capstan.sim.gateway.GatewayCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Statements on simulated nodes. `scripts/live/cql-compared.sh` checks their details against
 /// Cassandra.
-@Tag("slow")
 class CqlSessionTest {
     private final GatewayCluster cluster =
             new GatewayCluster(

@@ -12,8 +12,10 @@ import io.capstan.sim.gateway.GatewayCluster;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RequestBoundsTest {
     private static final String LARGE = "'" + "x".repeat(60_000) + "'";
     private static final String MANY =

@@ -15,10 +15,8 @@ import io.capstan.serving.GatewayNode;
 import io.capstan.serving.session.User;
 import java.util.Collections;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class DatabaseLinkTest {
     private final SimulatedRedis redis = new SimulatedRedis(1);
     private final GatewayNode node = redis.cluster.gateways().node(1);

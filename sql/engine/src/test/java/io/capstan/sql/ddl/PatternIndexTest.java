@@ -9,13 +9,11 @@ import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.type.BuiltInCollation;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Indexes that sort by code point in a database with a locale.
-@Tag("slow")
 class PatternIndexTest {
     private final TestDatabase shop;
 

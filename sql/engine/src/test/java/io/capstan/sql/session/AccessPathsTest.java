@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.sql.error.SqlException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every way to a value against every way to withhold it. Each way first shows the value, so it is
 /// known to work, and its plans are cached.
+@Tag("slow")
 class AccessPathsTest {
     private static final List<String> PATHS =
             """

@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Code outside `replication` asks a table for its traits, never for the name of its protocol.
 /// Class files do not show that, so this test reads the sources.
+@Tag("slow")
 final class ProtocolNamesTest {
     private static final Path ROOT = Path.of("../..");
 

@@ -36,12 +36,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Backups and restores on one shared cluster.
 @Timeout(120)
+@Tag("slow")
 class BackupCommandsIT {
     private static final Bytes CHANGED = Bytes.utf8("changed");
     private static final String QUORUM = "--shards 2 --replication quorum --conflict ";

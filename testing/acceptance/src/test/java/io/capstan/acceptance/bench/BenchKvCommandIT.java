@@ -16,6 +16,7 @@ import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `capstan bench kv` briefly on three real nodes in this process. Checks the output's format,
 /// not the measured values.
+@Tag("slow")
 class BenchKvCommandIT {
     @TempDir static Path folder;
     private static LocalCluster cluster;

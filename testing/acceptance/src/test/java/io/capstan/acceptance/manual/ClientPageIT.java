@@ -28,11 +28,13 @@ import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compiles and runs the program in `docs/use/client.md`, and compares its output with the page. It
 /// also runs the pages that begin with Java.
+@Tag("slow")
 class ClientPageIT {
     private static final Pattern PROGRAM = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
     private static final Pattern OUTPUT = Pattern.compile("(?ms)^```text\\n(.*?)^```$");

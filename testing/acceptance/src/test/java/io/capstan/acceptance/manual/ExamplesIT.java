@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs the manual's SQL blocks, and the first shell block of every page under `docs/use`, on a
 /// cluster of five nodes. [ClientPageIT] runs the pages that begin with Java.
+@Tag("slow")
 class ExamplesIT {
     private static final Path ROOT = RepositoryRoot.path();
     private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\\n(.*?)^ *```$");

@@ -133,7 +133,7 @@ class StoredFolderIT {
         return Files.readAllLines(file);
     }
 
-    private static String output(String... command) {
+    static String output(String... command) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         Terminal terminal =

@@ -46,8 +46,7 @@ final class StoredGatewayAnswers {
         return answer.replaceFirst("\"raft_term\":\"\\d+\"", "");
     }
 
-    private static String ask(
-            GatewayKind kind, InetSocketAddress port, String operation, String request)
+    static String ask(GatewayKind kind, InetSocketAddress port, String operation, String request)
             throws IOException {
         String origin = "http://" + Addresses.print(port);
         return switch (kind) {

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests nodes whose admin address is not the default one.
+@Tag("slow")
 class StatusQueryIT {
     private static final long PATIENCE_NANOS = 30_000_000_000L;
 

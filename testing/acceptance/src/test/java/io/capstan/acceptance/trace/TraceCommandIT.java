@@ -28,12 +28,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Traces requests on three real nodes, and checks the output of `capstan trace` and `capstan
 /// logs`.
+@Tag("slow")
 class TraceCommandIT {
     private static final Pattern TOLD = Pattern.compile("trace ([0-9a-f]{32}) took ([0-9.]+) ms\n");
     private static final Pattern LEG = Pattern.compile("(-?[0-9]+\\.[0-9]{3})");

@@ -26,6 +26,7 @@ import java.util.function.ToIntBiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /// Runs `capstan kv txn` and `capstan txn` on a real node in this process, with two tables.
+@Tag("slow")
 class TransactionCommandsIT {
     @TempDir static Path folder;
     private static LocalCluster cluster;

@@ -15,12 +15,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// The consistency levels are distinct.
-@Tag("slow")
 class LevelSeparationTest {
     private static final List<Consistency> LEVELS =
             List.of(

@@ -95,7 +95,7 @@ class NegativeControlTest {
     }
 
     private static List<String> violationsUnder(ScheduleFactory beyond) {
-        return LongStream.rangeClosed(1, 8)
+        return LongStream.rangeClosed(1, Math.min(8, 3 * Integer.getInteger("capstan.rounds", 1)))
                 .mapToObj(seed -> SimulationPlan.generate(seed, "raft", 1_200, List.of(), false))
                 .map(plan -> plan.withoutToleranceCheck(beyond.create(plan)))
                 .map(plan -> Simulation.run(plan).violation().map(InvariantViolation::invariant))

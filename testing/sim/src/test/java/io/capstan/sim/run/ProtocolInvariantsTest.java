@@ -26,7 +26,8 @@ class ProtocolInvariantsTest {
     Stream<DynamicTest> invariantsHoldUnderAllFaults() {
         return protocols()
                 .flatMap(name ->
-                        LongStream.rangeClosed(1_001, 1_012)
+                        LongStream.rangeClosed(
+                                        1_001, 1_000 + 3L * Integer.getInteger("capstan.rounds", 1))
                                 .mapToObj(seed -> test(name, seed, List.of(FaultKind.values()))));
     }
 

@@ -29,12 +29,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// The laws of every registered protocol, for the policies that it declares. A new protocol gets
 /// them by its registration. Each runs few simulations; the campaigns have the many.
-@Tag("slow")
 class ProtocolLawsTest {
     private static final int OPERATIONS = 60;
     private static final List<Consistency> LEVELS =

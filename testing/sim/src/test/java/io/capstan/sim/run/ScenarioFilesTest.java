@@ -8,13 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// Every scenario in `testing/scenarios/` must match its transcript. After an intended change,
 /// `./capstan sim --scenario FILE --rewrite` updates the file.
-@Tag("slow")
 class ScenarioFilesTest {
     private static Path folder() {
         Path at = Path.of("").toAbsolutePath();

@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.cli.shard;
-
-import org.jspecify.annotations.NullMarked;

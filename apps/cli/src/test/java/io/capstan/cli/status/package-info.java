@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.cli.status;
-
-import org.jspecify.annotations.NullMarked;

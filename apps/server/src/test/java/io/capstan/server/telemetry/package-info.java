@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.server.telemetry;
-
-import org.jspecify.annotations.NullMarked;

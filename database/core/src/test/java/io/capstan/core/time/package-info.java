@@ -1,5 +1,0 @@
-/// Tests of clocks and timestamps.
-@NullMarked
-package io.capstan.core.time;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.core.trace;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.membership.phi;
-
-import org.jspecify.annotations.NullMarked;

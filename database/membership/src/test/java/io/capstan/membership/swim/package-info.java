@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.membership.swim;
-
-import org.jspecify.annotations.NullMarked;

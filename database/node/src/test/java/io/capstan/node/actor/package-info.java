@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.node.actor;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.node.catalog;
-
-import org.jspecify.annotations.NullMarked;

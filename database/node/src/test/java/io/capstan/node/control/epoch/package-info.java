@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.node.control.epoch;
-
-import org.jspecify.annotations.NullMarked;

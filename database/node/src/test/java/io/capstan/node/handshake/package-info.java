@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.node.handshake;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.node.host;
-
-import org.jspecify.annotations.NullMarked;

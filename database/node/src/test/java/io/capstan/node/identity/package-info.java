@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.node.identity;
-
-import org.jspecify.annotations.NullMarked;

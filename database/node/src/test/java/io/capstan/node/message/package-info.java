@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.node.message;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.node.recovery;
-
-import org.jspecify.annotations.NullMarked;

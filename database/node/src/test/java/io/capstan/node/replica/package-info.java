@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.node.replica;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.node.router;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.node.statistics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Tests of placement.
-@NullMarked
-package io.capstan.placement;
-
-import org.jspecify.annotations.NullMarked;

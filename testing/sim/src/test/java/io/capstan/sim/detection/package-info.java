@@ -1,4 +1,0 @@
-@NullMarked
-package io.capstan.sim.detection;
-
-import org.jspecify.annotations.NullMarked;
