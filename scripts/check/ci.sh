@@ -44,7 +44,7 @@ seeds_lane() {
     stage operations long_simulation sim operator --table --page docs/testing/operator.md
 }
 
-lint() { maven -q -Pbuilt,lint test-compile; }
+lint() { maven -Pbuilt,lint test-compile; }
 
 format() { jit=$optimizing_jit maven -q spotless:check; }
 

@@ -42,7 +42,7 @@
           <configuration>
             <skip>false</skip>
             <fork>true</fork>
-            <compileSourceRoots><root>${project.parent.basedir}</root></compileSourceRoots>
+            <compileSourceRoots><root>${project.basedir}/../..</root></compileSourceRoots>
             <testIncludes><include>${lint.modules}/src/*/java/**/*.java</include></testIncludes>
             <outputDirectory>${project.build.directory}/lint</outputDirectory>
             <compilerArgs>
