@@ -66,7 +66,7 @@ public record MemoryOptions(long share, Eviction eviction) {
     private static final long MIN_SHARE = 16 << 10;
     private static final long SUGGESTED_BYTES = 64 << 20;
 
-    /// The policy must have [Trait#IN_MEMORY].
+    /// The policy must have `Trait.IN_MEMORY`.
     public static MemoryOptions of(TablePolicy policy) {
         String rule = policy.protocolOptions().getOrDefault(EVICTION, Eviction.LRU.word());
         return new MemoryOptions(

@@ -58,7 +58,7 @@ public sealed interface Command extends Operation
     }
 
     /// Whether the command only deletes. Such a command frees space, so a full disk accepts it. For
-    /// a program, [io.capstan.kernel.program.ShardPrograms#freesSpace] decides that.
+    /// a program, `ShardPrograms.freesSpace` decides that.
     default boolean onlyDeletes() {
         return switch (this) {
             case ConditionalWrite operation -> onlyDeletes(operation.mutations());

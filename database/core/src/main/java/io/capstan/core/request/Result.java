@@ -46,7 +46,7 @@ public sealed interface Result
 
     /// The rows found. `continuation` is the `after` value that continues the scan; empty at the
     /// end. `earlierPositions`, for a scan over several shards, has the positions of the shards
-    /// read before the one that the outcome names; beyond [SessionToken#MAX_POSITIONS] the lowest
+    /// read before the one that the outcome names; beyond `SessionToken.MAX_POSITIONS` the lowest
     /// ids are dropped.
     record Rows(
             List<Row> rows, Bytes continuation, SortedMap<ShardId, ReadPosition> earlierPositions)

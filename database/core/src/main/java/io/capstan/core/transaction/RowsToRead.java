@@ -22,8 +22,7 @@ public sealed interface RowsToRead {
     /// @param ranges routing keys, ascending
     /// @param limit the most rows of the result
     /// @param maxExamined the most rows to look at
-    /// @param program for the node's [io.capstan.kernel.port.RowProgramRunner]; empty for the rows
-    ///   themselves
+    /// @param program for the node's `RowProgramRunner`; empty for the rows themselves
     /// @param isChecked whether the answer needs the hash of its rows; the part then stays within
     ///   one of the ranges
     record Part(

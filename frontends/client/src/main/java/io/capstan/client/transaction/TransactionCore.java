@@ -78,7 +78,7 @@ public final class TransactionCore {
         staged = new StagedWrites(requests, buffer, reads);
     }
 
-    /// Sends nothing yet. `partRows`: at most [TransactionLimits#MAX_PART_ROWS].
+    /// Sends nothing yet. `partRows`: at most `TransactionLimits.MAX_PART_ROWS`.
     public static TransactionCore begin(
             TransactionPort port, TransactionId id, TransactionOptions options, int partRows) {
         options.problem()
