@@ -121,7 +121,7 @@ final class Bank {
                     if (session != null) session.close();
                     session = null;
                     if (tries == MAX_TRIES || !failure.hasState(tolerated)) throw failure;
-                    LiveCluster.letPass(100);
+                    LiveFixture.letPass(100);
                 }
             }
         }

@@ -18,14 +18,14 @@ final class Load implements AutoCloseable {
     private volatile boolean isStopped;
 
     Load(int pauseMillis, IntConsumer operation) {
-        end = LiveCluster.inBackground(() -> run(pauseMillis, operation));
+        end = LiveFixture.inBackground(() -> run(pauseMillis, operation));
     }
 
     private int run(int pauseMillis, IntConsumer operation) {
         do {
             operation.accept(completed.get());
             completed.incrementAndGet();
-            LiveCluster.letPass(pauseMillis);
+            LiveFixture.letPass(pauseMillis);
         } while (!isStopped);
         return completed.get();
     }

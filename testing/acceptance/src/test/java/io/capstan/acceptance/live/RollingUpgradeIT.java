@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 
 /// Three nodes of release 0.4 are upgraded one by one. All the time that release's command imports
 /// rows, today's client counts, and a SQL client of each node transfers money.
-final class RollingUpgradeIT extends LiveCluster {
+final class RollingUpgradeIT extends LiveFixture {
     /// A SQL client loses its connection when its node stops.
     private static final String TOLERATED = Bank.CONFLICTS + "|08...|57P0[13]";
 

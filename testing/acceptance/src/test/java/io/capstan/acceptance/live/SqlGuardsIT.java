@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// Row-level security holds on every path to the rows, and a function without end does not harm the
 /// node.
-final class SqlGuardsIT extends LiveCluster {
+final class SqlGuardsIT extends LiveFixture {
     private SqlLogin owner;
     private SqlLogin clerk;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestWatcher;
 
-/// A test of a [LiveCluster] that builds on those with lower numbers. After a failure the later
+/// A test of a [LiveFixture] that builds on those with lower numbers. After a failure the later
 /// steps are skipped.
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.TestWatcher;
         @Override
         public void testFailed(ExtensionContext test, @Nullable Throwable cause) {
             testAborted(test, cause);
-            ((LiveCluster) test.getRequiredTestInstance()).cluster.printLogs();
+            ((LiveFixture) test.getRequiredTestInstance()).cluster.printLogs();
         }
 
         @Override

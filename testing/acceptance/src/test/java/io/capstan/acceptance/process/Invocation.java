@@ -32,9 +32,12 @@ public record Invocation(ProcessCluster cluster, Release release, List<String> w
                 : addressed.with("--deadline", 60);
     }
 
-    /// Starts it in this JVM, unless it is of an earlier release.
+    /// Starts it in this JVM, unless it is of an earlier release, or is `capstan feed`, which
+    /// writes straight to the standard output of its process.
     public RunningCommand start() {
-        return release == Release.CURRENT ? RunningCommand.inThread(cluster, words) : spawn();
+        return release == Release.CURRENT && !words.getFirst().equals("feed")
+                ? RunningCommand.inThread(cluster, words)
+                : spawn();
     }
 
     /// Starts it as a process, which can be given input and be killed.

@@ -55,7 +55,8 @@ public final class ProcessCluster implements AutoCloseable {
                     "-Xmx256m",
                     "-Dcapstan.test.lendSmallPhases=true");
     private static final String LAUNCHER_JVM =
-            "-XX:FreqInlineSize=50 -XX:InlineSmallCode=600 -Dio.netty.leakDetection.level=disabled";
+            "-XX:FreqInlineSize=50 -XX:InlineSmallCode=600 -Dio.netty.leakDetection.level=disabled"
+                    + " -Dio.netty.machineId=02:00:00:00:00:01";
 
     private final Path folder;
     private final List<Integer> ports = LocalPorts.free(MAX_NODES);

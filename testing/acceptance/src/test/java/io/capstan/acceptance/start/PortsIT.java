@@ -3,10 +3,10 @@ package io.capstan.acceptance.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.Retries;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.net.Address;
 import io.capstan.server.local.LocalCluster;
 import io.capstan.server.local.LocalPorts;
-import io.capstan.serving.cluster.GatewayKind;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

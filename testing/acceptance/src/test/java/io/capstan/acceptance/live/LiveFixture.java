@@ -9,6 +9,8 @@ import io.capstan.acceptance.process.Commands;
 import io.capstan.acceptance.process.ProcessCluster;
 import io.capstan.acceptance.process.ProcessTest;
 import io.capstan.acceptance.process.Release;
+import io.capstan.acceptance.process.RunningCommand;
+import io.capstan.cli.common.ExitCode;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientBuilder;
 import java.nio.file.Files;
@@ -38,7 +40,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @TestMethodOrder(Step.Sequence.class)
 @ExtendWith(Step.Sequence.class)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
-abstract class LiveCluster {
+abstract class LiveFixture {
     static final String QUORUM = "--replication quorum --conflict lww";
     private static final int FULL_ROUNDS = 10;
 
@@ -156,7 +158,10 @@ abstract class LiveCluster {
     }
 
     final ImportedTable createTable(String name, String options) {
-        capstan.succeeds("table create " + name + " " + options);
+        RunningCommand creation = capstan.command("table create " + name + " " + options).start();
+        // A client that has asked a second node meanwhile does not know which attempt has won.
+        if (creation.result().exitCode() == ExitCode.UNKNOWN) capstan.succeeds("table show", name);
+        else creation.succeeds();
         return new ImportedTable(cluster, name);
     }
 
