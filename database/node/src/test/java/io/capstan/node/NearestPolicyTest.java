@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every choice that a refusal offers is accepted, with all protocols and mixes of their options.
@@ -48,6 +49,7 @@ class NearestPolicyTest {
     }
 
     @Test
+    @Tag("slow")
     void everyAdviceIsAcceptedWhenItIsFollowed() {
         assertThat(VALUES).containsOnlyKeys(Protocols.REGISTRY.optionNames());
         for (int i = 0; i < CASES; i++) {

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,6 +41,7 @@ class TranscriptsTest {
                 "statements",
                 "policies"
             })
+    @Tag("slow")
     void everyAnswerIsAsRecorded(String transcript) throws IOException {
         SimulatedDynamo dynamo = new SimulatedDynamo(transcript.equals("policies") ? 3 : 1);
         List<String> lines = lines(transcript);

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Automatic compaction, the quota, and keyspaces with many deleted keys.
@@ -67,6 +68,7 @@ class HistoryLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void aKeyspaceThatADeletionHasStoppedTakesWritesAfterTheUpgrade() {
         var etcd = new SimulatedEtcd(1, SpaceLimits.NONE, HistoryLimitsTest::smallAndOld);
         for (int key = 0; key < 260; key++) {

@@ -6,10 +6,12 @@ import io.capstan.core.Bytes;
 import io.capstan.etcd.message.Concurrency;
 import io.capstan.serving.http.Header;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RevokedObserverTest {
     @Test
+    @Tag("slow")
     void anObserverThatMayNoLongerReadGetsNoFurtherValue() {
         var etcd = new SimulatedEtcd(1);
         etcd.put("e/1", 1);

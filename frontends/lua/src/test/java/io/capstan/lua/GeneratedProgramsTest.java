@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Generated programs give the results of the reference interpreter, Lua 5.1.5.
 class GeneratedProgramsTest {
     @Test
+    @Tag("slow")
     void theFirstProgramsHaveTheChecksumThatItGave() throws IOException {
         CRC32 sum = new CRC32();
         sum.update(ours(200).getBytes(ISO_8859_1));

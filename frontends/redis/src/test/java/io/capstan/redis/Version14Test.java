@@ -13,6 +13,7 @@ import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.redis.program.DatabaseProgram;
 import java.util.List;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The results, writes and charges of a call without limits are a stored format.
@@ -27,6 +28,7 @@ class Version14Test {
                     "redis.call('del', 'z') string.rep('x', 1e8)");
 
     @Test
+    @Tag("slow")
     void callsHaveTheChecksumThatRelease04Gave() {
         assertThat(checksum()).isEqualTo(3455692623L);
     }

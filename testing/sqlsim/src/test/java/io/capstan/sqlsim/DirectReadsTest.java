@@ -7,6 +7,7 @@ import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Queries that run with one read, and without a transaction. Each is prepared, and has run before.
@@ -77,6 +78,7 @@ class DirectReadsTest extends SimulatedSqlCases {
     }
 
     @Test
+    @Tag("slow")
     void eachRunGetsAPlanThatFitsItsValues() {
         String sql = "select v from t where id = 1 and $1 = 1 or id = 2 and $1 = 2";
         for (long id : List.of(1L, 1L, 2L, 2L, 1L, 2L))

@@ -18,6 +18,7 @@ import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A full disk takes what frees space, and nothing else.
@@ -35,6 +36,7 @@ class FreeingSpaceTest extends SimulatedSqlCases {
     }
 
     @Test
+    @Tag("slow")
     void sqlDeletesTruncatesAndDrops() {
         SqlConnection sql = connect(1);
         run(

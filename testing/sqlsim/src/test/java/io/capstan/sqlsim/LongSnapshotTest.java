@@ -13,6 +13,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// SQL that outlasts a `version_age` of one second, on three simulated nodes.
@@ -31,6 +32,7 @@ class LongSnapshotTest extends SimulatedSqlCases {
     }
 
     @Test
+    @Tag("slow")
     void aTransactionKeepsItsSnapshotWhileTheOtherNodesRestart() {
         run(reader, "begin isolation level repeatable read", SUM);
         update();

@@ -6,6 +6,7 @@ import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Query;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What becomes of concurrent writes to one row of an available table.
@@ -128,6 +129,7 @@ class MergedRowsTest extends AvailableCases {
     }
 
     @Test
+    @Tag("slow")
     void indexesFindEachMergedRowOnce() {
         create(
                 "a int, b int, j jsonb",
@@ -148,6 +150,7 @@ class MergedRowsTest extends AvailableCases {
     }
 
     @Test
+    @Tag("slow")
     void aNewIndexWaitsForTheRowsOfANodeThatIsCutOff() {
         create("a int", "", "insert into t values (1, 7)");
         String query = "select count(*) from t where a = 7";

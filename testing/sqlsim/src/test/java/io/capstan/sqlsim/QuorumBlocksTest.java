@@ -7,6 +7,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tables with neither transactions nor cells after BEGIN.
@@ -81,6 +82,7 @@ class QuorumBlocksTest extends SimulatedSqlCases {
     }
 
     @Test
+    @Tag("slow")
     void aScanOfManyPagesHasTheBlocksRowOnce() {
         create("replication = quorum");
         for (int id = 2; id <= 300; id++) run(app, "insert into cart values (" + id + ", 0)");

@@ -16,6 +16,7 @@ import io.capstan.sqlstore.SqlTableNames;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Consistency levels in SQL. `prices` is eventual, and `orders` has no policy.
@@ -81,6 +82,7 @@ class ReadLevelsTest extends RegionCases {
     }
 
     @Test
+    @Tag("slow")
     void aWeakLevelNeverAppliesToWritesLocksOrSerializable() {
         run(
                 app,
@@ -109,6 +111,7 @@ class ReadLevelsTest extends RegionCases {
     }
 
     @Test
+    @Tag("slow")
     void aRoutineDoesNotCopyOldRowsIntoAnAvailableTable() {
         run(
                 central,
@@ -162,6 +165,7 @@ class ReadLevelsTest extends RegionCases {
     }
 
     @Test
+    @Tag("slow")
     void aTokenBindsOnlyTheConnectionThatHasIt() {
         run(
                 central,

@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a backup keeps beside the values of rows.
@@ -107,6 +108,7 @@ class RestoredTablesTest extends SimulatedSqlCases {
     }
 
     @Test
+    @Tag("slow")
     void aDatabaseKeepsItsLocaleExtensionsAndRowVersions() {
         SqlConnection outside = connect(2);
         run(outside, "create database shop locale 'en_US.UTF-8'");

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A sink of the SQL table `t`.
@@ -155,6 +156,7 @@ class SinkTest extends SimulatedSqlCases {
     }
 
     @Test
+    @Tag("slow")
     void theLimitOfHeldBytesAlsoHoldsWhileTheTargetIsDownAndStaysPassed() {
         deliver(TABLE, "insert into t select i, 0 from generate_series(1, 20) i");
         act(client -> client.alterTable("sql.capstan", Map.of("version_age", "5s")));

@@ -8,6 +8,7 @@ import io.capstan.core.request.ReadExtra;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What the common statements cost: requests, log entries, and a thread of the pool.
@@ -46,6 +47,7 @@ class StatementCostsTest extends SimulatedSqlCases {
     }
 
     @Test
+    @Tag("slow")
     void commonStatementsSendFewRequestsAndNeedNoThread() {
         SqlConnection session = connect(1);
         run(

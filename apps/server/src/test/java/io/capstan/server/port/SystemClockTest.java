@@ -6,6 +6,7 @@ import io.capstan.kernel.time.TimeInterval;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the machine's clocks, with and without deliberate errors.
@@ -42,6 +43,7 @@ class SystemClockTest {
     }
 
     @Test
+    @Tag("slow")
     void aClockThatRunsSlowerNeverGoesBack() {
         long before = SystemClock.drifted(0, -9_900);
         for (long elapsed = 1; elapsed <= 3_000_000; elapsed++) {

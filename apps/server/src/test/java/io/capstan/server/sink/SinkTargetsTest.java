@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -135,6 +136,7 @@ class SinkTargetsTest {
     }
 
     @Test
+    @Tag("slow")
     void aProducerAsksBeforeItConnects() throws Exception {
         CompletableFuture<InetSocketAddress> asked = new CompletableFuture<>();
         var producer =

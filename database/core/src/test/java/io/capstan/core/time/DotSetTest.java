@@ -7,11 +7,13 @@ import io.capstan.core.random.Randomness;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the interval set with a plain set of dots.
 class DotSetTest {
     @Test
+    @Tag("slow")
     void itBehavesLikeAPlainSetOfDots() {
         Randomness random = new Randomness(7);
         DotSet dots = new DotSet();

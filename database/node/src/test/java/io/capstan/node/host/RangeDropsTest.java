@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Cleared ranges on whole nodes.
@@ -76,6 +77,7 @@ class RangeDropsTest {
     }
 
     @Test
+    @Tag("slow")
     void aShardWithManyRangesTakesNoMoreUntilTheyAreCollected() {
         for (int i = 0; i < 256; i++) clear("a", "b");
         clear("d", "e");

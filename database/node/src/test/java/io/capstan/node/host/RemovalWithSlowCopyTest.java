@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MoveReplica;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// n4 cannot fill a replica while its store flushes nothing.
 class RemovalWithSlowCopyTest {
     @Test
+    @Tag("slow")
     void laterAttemptsGetMoreTimeToFillTheReplica() {
         var cluster = new JobCluster(4, JobCluster.RAFT);
         cluster.node("n4").stallFlushes(true);

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -128,6 +129,7 @@ class SystemGroupTest {
     }
 
     @Test
+    @Tag("slow")
     void newcomersVoteAfterTenMinutesWithoutDying() {
         join("n2", "n3");
         cluster.kill("n3");

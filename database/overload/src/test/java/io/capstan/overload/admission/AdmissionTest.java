@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The model serves 1,000 requests a second.
@@ -74,6 +75,7 @@ class AdmissionTest {
     }
 
     @Test
+    @Tag("slow")
     void aClosedLoopIsNeverRefusedHoweverLongItsQueueAndAlsoAfterAPause() {
         node.timeoutMillis = 10_000;
         node.onAnswer = () -> node.offerPuts(1);
@@ -163,6 +165,7 @@ class AdmissionTest {
 
     /// A store that writes 8 MB a second and stops at a backlog of 16 MB is offered 30 MB a second.
     @Test
+    @Tag("slow")
     void aStoreThatIsBehindSlowsTheWritesSmoothlyAndNeverStops() {
         node.answersPerTurn = 10;
         double unwritten = 0;

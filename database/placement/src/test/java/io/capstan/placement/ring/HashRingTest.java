@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HashRingTest {
@@ -24,6 +25,7 @@ class HashRingTest {
     }
 
     @Test
+    @Tag("slow")
     void ownersAreDistinctAndAsManyAsThereCanBe() {
         for (int size = 0; size <= 6; size++)
             for (int wanted = 1; wanted <= 7; wanted++)

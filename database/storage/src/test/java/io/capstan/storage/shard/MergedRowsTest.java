@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares cached rows with the store.
@@ -71,6 +72,7 @@ class MergedRowsTest {
     }
 
     @Test
+    @Tag("slow")
     void cachedRowsMatchTheStore() {
         MergedRows rows = over(new RowCache(20_000));
         for (int turn = 0; turn < 5_000; turn++) {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FullDiskTest {
@@ -21,6 +22,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void aFullDiskTakesDeletionsTruncationsAndDrops() {
         client.run(
                 "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}",
@@ -43,6 +45,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void itTakesDeletionsThatMustBeRecordedFirst() {
         client.run(
                 "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}",

@@ -10,6 +10,7 @@ import io.capstan.sim.gateway.GatewayCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Four notes fill a row.
@@ -38,6 +39,7 @@ class FullRowTest {
     }
 
     @Test
+    @Tag("slow")
     void aLoggedBatchAndAConditionalWriteAreRefusedWithoutAnEffect() {
         for (int key = 1; key <= 4; key++) client.run(addNote(key, 0));
         for (String write : List.of(batch(5), addNote(5, 0) + " IF EXISTS"))

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyspaceReplicasTest {
@@ -47,6 +48,7 @@ class KeyspaceReplicasTest {
     }
 
     @Test
+    @Tag("slow")
     void tablesIndexesAndRegistersFollowTheirKeyspace() {
         client.run(
                 "CREATE" + WITH + "'us': 1}",

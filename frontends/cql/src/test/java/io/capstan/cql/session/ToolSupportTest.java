@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What Cassandra's tools rely on, and a recorded answer cannot show.
@@ -47,6 +48,7 @@ class ToolSupportTest {
     }
 
     @Test
+    @Tag("slow")
     void theNodesEstimatesAddUpToTheTable() {
         assertThat(sumOverNodes("sum(partitions_count)")).isZero();
         batch("UNLOGGED", IntStream.range(0, 7), 500);

@@ -7,6 +7,7 @@ import io.capstan.redis.resp.Texts;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ScriptStoreTest {
@@ -48,6 +49,7 @@ class ScriptStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void loadingIsRefusedAtTheLimit() {
         int fitting = ScriptStore.MAX_LOADED_BYTES / Script.MAX_SOURCE_BYTES;
         for (int i = 0; i < fitting; i++) run("SCRIPT", "LOAD", longest(i));

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Framing, pipelines and transactions.
@@ -57,6 +58,7 @@ class RedisSessionTest {
     }
 
     @Test
+    @Tag("slow")
     void anOversizedRequestIsRefusedAndTheNextOneServed() {
         client.sendWords("set", "k", "x".repeat(RequestReader.MAX_REQUEST_BYTES));
         client.sendWords("set", "k", "x".repeat(4_000_000));

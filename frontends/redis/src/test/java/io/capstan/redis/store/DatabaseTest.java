@@ -29,6 +29,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What holds for the keys of all types: their removal, `WATCH`, scans and eviction.
@@ -57,6 +58,7 @@ class DatabaseTest {
     }
 
     @Test
+    @Tag("slow")
     void noWayOfRemovingACollectionLeavesRows() {
         for (String removal :
                 List.of("del a", "pexpire a 5", "flushdb", "set a 1 px 5", "ltrim a 1 0")) {
@@ -69,6 +71,7 @@ class DatabaseTest {
     }
 
     @Test
+    @Tag("slow")
     void aCommandPaysForThePagesThatItChanges() {
         db.limits = null;
         String pageOfItsOwn = "x".repeat(1_100);
@@ -83,6 +86,7 @@ class DatabaseTest {
     }
 
     @Test
+    @Tag("slow")
     void keysExpireWithoutBeingRead() {
         for (int i = 0; i < 5_000; i++) db.run("set k" + i + " v px " + (1 + i));
         db.run("pexpire k0 1000000");

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares trees with lists and maps, over many runs of a program that each store their pages.
@@ -58,6 +59,7 @@ class TreeTest {
     }
 
     @Test
+    @Tag("slow")
     void aListKeepsItsOrderAndLeavesNoRows() {
         List<Bytes> model = new ArrayList<>();
         for (int round = 0; round < 300; round++) {

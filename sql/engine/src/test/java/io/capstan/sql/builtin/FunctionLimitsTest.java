@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,6 +117,7 @@ final class FunctionLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void aHugeTextIsRefusedBeforeItIsBuilt() {
         assertFails("54000", () -> call("repeat", LONG_TEXT, 2_000_000_000L));
         assertFails("54000", () -> call("lpad", "a", 2_000_000_000L));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.sql.session.TestDatabase;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -150,6 +151,7 @@ class ConcurrentWritersTest {
     }
 
     @Test
+    @Tag("slow")
     void aLockedRowIsSkippedRefusedOrWaitedForAsAsked() {
         one.execute("begin; select from p where id = 1 for update");
         assertThat(two.rows("select id from p for update skip locked")).containsExactly("2");

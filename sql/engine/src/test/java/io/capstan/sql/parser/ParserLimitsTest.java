@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.syntax.Exprs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// No text can exhaust the stack or the heap.
@@ -49,6 +50,7 @@ class ParserLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void manyShortListsAreRefusedToo() {
         String row = "(''" + ",''".repeat(99) + "),";
         assertThat(failure("values " + row.repeat(Parser.MAX_TOKENS / 200)))

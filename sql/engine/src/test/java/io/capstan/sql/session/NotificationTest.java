@@ -9,6 +9,7 @@ import io.capstan.sql.store.KvScan;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NotificationTest {
@@ -87,6 +88,7 @@ class NotificationTest {
     }
 
     @Test
+    @Tag("slow")
     void aListenerThatFallsBehindGetsAnUnbrokenBeginningAndThenAnError() {
         listener.execute("listen a");
         String many = "select pg_notify('a', rpad(g::text, 7999)) from generate_series(1, 900) g";

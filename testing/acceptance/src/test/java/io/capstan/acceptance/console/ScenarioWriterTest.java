@@ -16,6 +16,7 @@ import io.capstan.sim.scenario.ScenarioInterpreter;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Saved scenarios in the simulator. `scripts/live/fault-lab.sh` replays them on real nodes.
@@ -36,6 +37,7 @@ class ScenarioWriterTest {
             "replication=quorum read_quorum=one write_quorum=one conflict=lww";
 
     @Test
+    @Tag("slow")
     void everyKindOfFaultReplaysOnBothKindsOfTable() {
         for (String options : List.of("replication=raft", AVAILABLE)) {
             String text =

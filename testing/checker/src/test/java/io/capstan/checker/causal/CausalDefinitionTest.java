@@ -9,6 +9,7 @@ import io.capstan.checker.linearizability.CheckLimits;
 import io.capstan.checker.linearizability.Verdict;
 import java.util.EnumMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the checker with the definitions: on small histories every partial order is tried.
@@ -33,6 +34,7 @@ class CausalDefinitionTest {
     }
 
     @Test
+    @Tag("slow")
     void theCheckerAgreesOnSixOperations() {
         Map<CausalModel, Integer> violated = new EnumMap<>(CausalModel.class);
         for (int seed = 0; seed < 150; seed++) {

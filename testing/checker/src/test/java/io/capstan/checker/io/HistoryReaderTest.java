@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HistoryReaderTest {
@@ -172,6 +173,7 @@ class HistoryReaderTest {
     }
 
     @Test
+    @Tag("slow")
     void everyReadableHistoryGetsAVerdict() {
         SplittableRandom random = new SplittableRandom(12);
         String noted =

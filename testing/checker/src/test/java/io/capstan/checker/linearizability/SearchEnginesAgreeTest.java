@@ -12,6 +12,7 @@ import io.capstan.checker.history.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares every search algorithm with the definition, on small histories.
@@ -28,6 +29,7 @@ class SearchEnginesAgreeTest {
     };
 
     @Test
+    @Tag("slow")
     void enginesAgreeWithTheDefinition() {
         int[] verdicts = new int[2];
         int byZones = 0;

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StreamingLinearizabilityCheckerTest {
@@ -28,6 +29,7 @@ class StreamingLinearizabilityCheckerTest {
     };
 
     @Test
+    @Tag("slow")
     void aViolationIsReportedAtTheFirstCompletionThatNothingExplains() {
         int violations = 0;
         for (int seed = 0; seed < 1200; seed++) {

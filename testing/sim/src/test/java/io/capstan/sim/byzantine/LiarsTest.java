@@ -10,6 +10,7 @@ import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.simulation.SimulationResult;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs a whole cluster with a replica that gives false answers. `ProtocolLawsTest` has the
@@ -31,6 +32,7 @@ class LiarsTest {
                     .orElseThrow();
 
     @Test
+    @Tag("slow")
     void oneLiarIsOutvotedAndNamed() {
         Fault throughout = new Fault(0, FaultKind.FALSE_ANSWER, List.of(), 30 * SECOND, 1);
         SimulationResult result = Simulation.run(PLAN.with(new FaultSchedule(List.of(throughout))));

@@ -21,6 +21,7 @@ import io.capstan.sim.fault.FaultKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GatewayClusterTest {
@@ -78,6 +79,7 @@ class GatewayClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void moreRequestsThanOneSessionHoldsAreInFlightOnOneRow() {
         TableEntry table = table(1);
         assertThat(table(2)).isEqualTo(table);

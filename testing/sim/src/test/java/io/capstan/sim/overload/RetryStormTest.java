@@ -2,6 +2,7 @@ package io.capstan.sim.overload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The nodes are back to normal after five seconds.
@@ -9,6 +10,7 @@ class RetryStormTest {
     private static final int SECONDS = 14;
 
     @Test
+    @Tag("slow")
     void withoutProtectionTheStormOutlastsItsCause() {
         RetryStorm.Second last = RetryStorm.play(1, false, SECONDS).getLast();
         assertThat(last.sent()).isGreaterThan(2 * RetryStorm.JOBS_PER_SECOND);
@@ -16,6 +18,7 @@ class RetryStormTest {
     }
 
     @Test
+    @Tag("slow")
     void withProtectionItEnds() {
         assertThat(RetryStorm.hasEnded(RetryStorm.play(1, true, SECONDS))).isTrue();
     }

@@ -16,6 +16,7 @@ import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.state.QuorumState;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Writes at their coordinator, before other replicas answer.
@@ -86,6 +87,7 @@ class WriteCoordinatorTest {
 
     /// Otherwise entries that the store has not applied would fill the memory.
     @Test
+    @Tag("slow")
     void writesAreRefusedWhileTheStoreIsBehind() {
         ReplicaHarness coordinator = coordinator(Map.of("write_quorum", "one"));
         coordinator.stallStore();
