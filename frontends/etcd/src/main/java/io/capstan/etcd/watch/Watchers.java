@@ -9,7 +9,7 @@ import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.watch.Watcher.Phase;
 import io.capstan.kernel.memory.MemoryAccount;
-import io.capstan.serving.cluster.Follower;
+import io.capstan.serving.cluster.EventFollower;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// All watchers of this node. While there are any, it follows the history with one [Follower], and
-/// passes each revision to those that are in step.
+/// All watchers of this node. While there are any, it follows the history with one [EventFollower],
+/// and passes each revision to those that are in step.
 ///
 /// A watcher whose client does not read falls behind, and holds no memory. Later it catches up from
 /// the recent revisions that the node keeps, or reads the history for itself.
@@ -109,11 +109,11 @@ public final class Watchers {
         history = new HistoryReader(revision + 1);
         recentFrom = revision + 1;
         forgetRecent();
-        new Follower(keyspace.node().loop(), new AllChanges(history)).followAfter(revision);
+        new EventFollower(keyspace.node().loop(), new AllChanges(history)).followAfter(revision);
     }
 
     /// The history from one revision on, until the node begins anew at another.
-    private final class AllChanges implements Follower.Source {
+    private final class AllChanges implements EventFollower.Source {
         private final HistoryReader reader;
 
         AllChanges(HistoryReader reader) {
@@ -127,21 +127,22 @@ public final class Watchers {
 
         /// The reader also knows the place within the next revision.
         @Override
-        public Promise<Follower.Reading> readAfter(long revision) {
+        public Promise<EventFollower.Reading> readAfter(long revision) {
             var request = new Answer.ChangesRequest(reader.next(), Keys.ALL, true, true);
             return keyspace.awaitChanges(request, WAIT).map(this::readingOf);
         }
 
-        private Follower.Reading readingOf(Answer answer) {
+        private EventFollower.Reading readingOf(Answer answer) {
             if (!isNeeded() || answer.kind() == Answer.Kind.BUSY)
-                return Follower.NoPage.NOTHING_NEW;
-            if (!answer.isDone()) return Follower.NoPage.FAILED;
+                return EventFollower.NoPage.NOTHING_NEW;
+            if (!answer.isDone()) return EventFollower.NoPage.FAILED;
             Answer.Changes page = answer.as(Answer.Changes.class);
             // A deletion of any size is one revision. Each watcher reads its own part of a long
             // one.
             if (page.compacted() != 0 || reader.partialBytes() > MAX_RECENT_BYTES)
-                return new Follower.Page(answer.revision(), () -> skipTo(answer.revision()));
-            return new Follower.Page(page.next().revision() - 1, () -> followed(reader.add(page)));
+                return new EventFollower.Page(answer.revision(), () -> skipTo(answer.revision()));
+            return new EventFollower.Page(
+                    page.next().revision() - 1, () -> followed(reader.add(page)));
         }
 
         @Override

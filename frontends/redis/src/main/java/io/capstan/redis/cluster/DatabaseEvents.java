@@ -10,13 +10,14 @@ import io.capstan.core.request.Result;
 import io.capstan.redis.program.Events;
 import io.capstan.redis.store.Event;
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.cluster.Follower;
+import io.capstan.serving.cluster.EventFollower;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads the events of one database for the node's [Follower], and passes them to the listeners.
-public final class DatabaseEvents implements Follower.Source {
+/// Reads the events of one database for the node's [EventFollower], and passes them to the
+/// listeners.
+public final class DatabaseEvents implements EventFollower.Source {
     private static final int WAIT_MILLIS = 5_000;
 
     /// A party that the events concern.
@@ -32,19 +33,19 @@ public final class DatabaseEvents implements Follower.Source {
     private final GatewayNode node;
     private final DatabaseTable table;
     private final List<Listener> listeners = new ArrayList<>();
-    private final Follower follower;
+    private final EventFollower follower;
 
     DatabaseEvents(GatewayNode node, DatabaseTable table) {
         this.node = node;
         this.table = table;
-        follower = new Follower(node.loop(), this);
+        follower = new EventFollower(node.loop(), this);
     }
 
     public void add(Listener listener) {
         listeners.add(listener);
     }
 
-    public Follower follower() {
+    public EventFollower follower() {
         return follower;
     }
 
@@ -54,20 +55,20 @@ public final class DatabaseEvents implements Follower.Source {
     }
 
     @Override
-    public Promise<Follower.Reading> readAfter(long position) {
+    public Promise<EventFollower.Reading> readAfter(long position) {
         Optional<TableEntry> entry = table.entry();
-        if (entry.isEmpty()) return Promise.of(Follower.NoPage.NO_TABLE);
+        if (entry.isEmpty()) return Promise.of(EventFollower.NoPage.NO_TABLE);
         var query = new Query.Program(Events.after(position), WAIT_MILLIS);
         return node.cluster()
                 .submit(entry.get().id(), Consistency.LINEARIZABLE, query)
                 .map(this::readingOf);
     }
 
-    private Follower.Reading readingOf(Outcome.Done done) {
+    private EventFollower.Reading readingOf(Outcome.Done done) {
         if (!(done.result() instanceof Result.ProgramOutput(Bytes output)) || output.isEmpty())
-            return Follower.NoPage.NOTHING_NEW;
+            return EventFollower.NoPage.NOTHING_NEW;
         Events events = Events.decode(output);
-        return new Follower.Page(events.until(), () -> deliver(events));
+        return new EventFollower.Page(events.until(), () -> deliver(events));
     }
 
     private void deliver(Events events) {

@@ -12,7 +12,7 @@ import java.util.List;
 /// Invariants
 /// 1. At most one query is under way.
 /// 2. The position passes an event only if that is delivered, or the source is told of the loss.
-public final class Follower {
+public final class EventFollower {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     /// A gateway's side: how it reads its events, and who gets them.
@@ -47,7 +47,7 @@ public final class Follower {
     private long startedAfter;
     private long position;
 
-    public Follower(GatewayLoop loop, Source source) {
+    public EventFollower(GatewayLoop loop, Source source) {
         this.loop = loop;
         this.source = source;
     }
