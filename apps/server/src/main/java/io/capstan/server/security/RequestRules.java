@@ -60,11 +60,15 @@ final class RequestRules {
     private static final class Denied extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        final ErrorCode code;
+        final transient Refusal refusal;
 
         Denied(ErrorCode code, String message) {
-            super(message, null, false, false);
-            this.code = code;
+            this(new Refusal(code, message));
+        }
+
+        Denied(Refusal refusal) {
+            super(refusal.message(), null, false, false);
+            this.refusal = refusal;
         }
     }
 
@@ -101,7 +105,7 @@ final class RequestRules {
             if (!permissions.include(Grant.EVERYTHING)) check();
             return Optional.empty();
         } catch (Denied denied) {
-            return Refusal.refused(denied.code, String.valueOf(denied.getMessage()));
+            return Optional.of(denied.refusal);
         }
     }
 
@@ -204,8 +208,8 @@ final class RequestRules {
         try {
             new RequestRules(user, kept, catalog, request, sqlFeeds, roles).query(table, query);
         } catch (Denied denied) {
-            throw denied.code == ErrorCode.PERMISSION_DENIED
-                    ? new Denied(denied.code, PastRights.denial(user, table.name()))
+            throw denied.refusal.code() == ErrorCode.PERMISSION_DENIED
+                    ? new Denied(ErrorCode.PERMISSION_DENIED, PastRights.denial(user, table.name()))
                     : denied;
         }
     }
@@ -232,7 +236,7 @@ final class RequestRules {
         }
         Optional<Refusal> refusal =
                 sqlFeeds.refusal(user, permissions, table.name(), keys, earliestTime(table));
-        if (refusal.isPresent()) throw new Denied(refusal.get().code(), refusal.get().message());
+        if (refusal.isPresent()) throw new Denied(refusal.get());
     }
 
     private void read(TableEntry table, TransactionQuery.Read read) {
@@ -447,7 +451,7 @@ final class RequestRules {
     private TableEntry table(TableId id) {
         if (id.equals(TableId.SYSTEM)) require(Grant.EVERYTHING);
         Optional<Refusal> replaced = new CopyGate(catalog).replaced(id);
-        if (replaced.isPresent()) throw new Denied(replaced.get().code(), replaced.get().message());
+        if (replaced.isPresent()) throw new Denied(replaced.get());
         return catalog.table(id).orElseThrow(() -> unknown("table " + id, wasAssigned(id)));
     }
 

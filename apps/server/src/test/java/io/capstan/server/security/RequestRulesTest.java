@@ -9,10 +9,12 @@ import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -22,8 +24,10 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.kernel.program.Deadline;
 import io.capstan.node.catalog.Catalog;
@@ -65,6 +69,11 @@ class RequestRulesTest {
                 CatalogKeys.table("ledger"),
                 Optional.of(TableEntryCodec.INSTANCE.encode(table)),
                 1);
+        return refusal(catalog, table, operation, held).isEmpty();
+    }
+
+    private static Optional<Refusal> refusal(
+            Catalog catalog, TableEntry table, Operation operation, Grant... held) {
         var request =
                 new Request(
                         Requests.UNNUMBERED,
@@ -83,8 +92,21 @@ class RequestRulesTest {
                         request,
                         new SqlFeedGrants(() -> Roles.INITIAL),
                         new RoleCache())
-                .refusal()
-                .isEmpty();
+                .refusal();
+    }
+
+    @Test
+    void aUserLearnsThatACopyHasReplacedItsTable() {
+        var source = new TableEntry(new TableId(5), "ledger", TablePolicy.DEFAULT);
+        var target = new TableEntry(new TableId(6), "ledger", TablePolicy.DEFAULT);
+        var copy = new TableCopy(source, target, 1, 1, TableCopy.Stage.SWITCHED, HybridTime.ZERO);
+        Catalog catalog = new Catalog();
+        catalog.update(copy.key(), Optional.of(copy.encode()), 1);
+        Grant read = Grant.on(Privilege.READ, "ledger");
+
+        assertThat(refusal(catalog, source, Requests.get(Bytes.utf8("k")), read))
+                .map(Refusal::reason)
+                .contains(Refusal.Reason.TABLE_REPLACED);
     }
 
     private static Grant onPrefix(Privilege privilege, Bytes prefix) {
