@@ -1,5 +1,6 @@
 package io.capstan.client;
 
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
@@ -19,6 +20,10 @@ final class OutcomeRules {
     static NodeOutcome afterRefusal(PendingRequest pending, Refusal refusal) {
         if (pending.operation() instanceof Query)
             return refusal.withMessage(refusal.message() + fallbackReason(pending));
+        // Fields are not attested, so one lying replica could call the refusal of a write final.
+        if (refusal.isFinal()
+                && pending.operation() instanceof AdminOperation.ClusterAdminOperation)
+            return refusal;
         boolean uncertain = pending.levelAttempts != 1 && pending.mayHaveTakenEffect();
         return RefusalCertainty.outcome(refusal, uncertain || isResultForgotten(refusal.code()));
     }

@@ -66,6 +66,18 @@ class RefusedOrUnknownTest {
     }
 
     @Test
+    void aRefusalThatCallsItselfFinalLeavesAWriteUnknown() {
+        dialogue.put();
+        dialogue.answer(dialogue.onlySent(), new Outcome.Unknown("held by 1 of 2"));
+        dialogue.toNextTimer();
+        dialogue.answer(
+                dialogue.onlySent(),
+                Refusal.asFinal(FakeNode.refused(ErrorCode.PERMISSION_DENIED)));
+
+        assertThat(dialogue.onlyOutcome()).isInstanceOf(Outcome.Unknown.class);
+    }
+
+    @Test
     void theLastUnknownReasonIsReportedIfNobodyRefused() {
         dialogue.put();
         dialogue.answer(dialogue.onlySent(), new Outcome.Unknown("held by 1 of 2"));

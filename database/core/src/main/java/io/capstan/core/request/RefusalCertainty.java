@@ -13,8 +13,7 @@ public final class RefusalCertainty {
 
     /// The refusal if it holds for every attempt, else an unknown outcome.
     public static NodeOutcome outcome(Refusal refusal, boolean anotherAttemptIsUncertain) {
-        if (refusal.isFinal() || holdsForAllAttempts(refusal.code(), anotherAttemptIsUncertain))
-            return refusal;
+        if (holdsForAllAttempts(refusal.code(), anotherAttemptIsUncertain)) return refusal;
         return new Outcome.Unknown(
                 "an attempt was refused ("
                         + refusal.message()

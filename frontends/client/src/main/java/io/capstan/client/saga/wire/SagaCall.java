@@ -12,7 +12,7 @@ import io.capstan.core.wire.WireWriter;
 /// [SagaCodecs#STATUS] for each saga.
 ///
 /// A client that has sent a request twice takes a refusal for an unknown outcome. So the refusal of
-/// a call that [only reads][#onlyReads] travels as an answer: one row with an empty key.
+/// a call that [only reads][#onlyReads] is marked as final.
 public sealed interface SagaCall {
     Codec<SagaCall> CODEC = CodecParts.versioned(1, SagaCall::write, SagaCall::read);
 
