@@ -44,13 +44,17 @@ public final class TableDescriptions {
 
     private TableNeeds needs(TableEntry table) {
         if (version < Feature.SAVED_SETTINGS.since()) return TableNeeds.NONE;
-        return new TableNeeds(DeclaredReplicas.in(placementRows, table.id()), neededVersion(table));
+        return new TableNeeds(
+                DeclaredReplicas.in(placementRows, table.id()), neededVersion(table, version));
     }
 
     /// Any row or definition of SQL may have a format of version 14, and a catalog does not tell
     /// whether its tables have chunks. Without an epoch, a restored gateway would give out its
-    /// numbers again.
-    private static int neededVersion(TableEntry table) {
+    /// numbers again. From version 15, SQL and gateways store their roles with tagged fields.
+    static int neededVersion(TableEntry table, long version) {
+        if (version >= Feature.TAGGED_FIELDS.since()
+                && (KeyspaceNames.belongsToSql(table.name()) || isGatewaysOwn(table)))
+            return Feature.TAGGED_FIELDS.since();
         if (KeyspaceNames.belongsToSql(table.name())) return Feature.LARGE_VALUES.since();
         // The table's partitioning already needs the version of the first gateways.
         int ofGateway =
@@ -61,6 +65,12 @@ public final class TableDescriptions {
         return HistoryEpoch.isKeptIn(table.name(), table.policy())
                 ? Math.max(ofGateway, Feature.HISTORY_EPOCHS.since())
                 : ofGateway;
+    }
+
+    private static boolean isGatewaysOwn(TableEntry table) {
+        return Gateways.keeping(table.name(), table.policy().keepsPrefixes())
+                .filter(gateway -> gateway.isOwnName(table.name()))
+                .isPresent();
     }
 
     /// All but the copies of SQL's version rows and the gateways' epochs, which are valid only in
