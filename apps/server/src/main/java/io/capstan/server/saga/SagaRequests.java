@@ -47,7 +47,7 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
         try {
             return carryOut(caller, call);
         } catch (CapstanException failure) {
-            return failure.toOutcome();
+            return failure.outcome();
         }
     }
 

@@ -2,6 +2,8 @@ package io.capstan.client.net;
 
 import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.core.Internal;
+import io.capstan.core.compat.RefusalWords;
+import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
@@ -49,7 +51,12 @@ public final class CapstanException extends RuntimeException {
 
     /// A refusal that needs no answer of a node.
     public static CapstanException refused(ErrorCode code, String message) {
-        return of(new Refusal(code, message));
+        Refusal refusal = new Refusal(code, message);
+        // A program has only the message for saying when to retry.
+        return of(
+                code.category() == ErrorCategory.OVERLOADED
+                        ? RefusalWords.withFields(refusal)
+                        : refusal);
     }
 
     /// The error code; empty if the outcome is unknown.
@@ -80,7 +87,12 @@ public final class CapstanException extends RuntimeException {
     /// For a node that passes the failure on to its own client, which begins the message in the
     /// same way.
     @Internal
-    public NodeOutcome toOutcome() {
+    public NodeOutcome outcome() {
         return outcome;
+    }
+
+    @Internal
+    public Outcome toOutcome() {
+        return NodeOutcome.toPublic(outcome);
     }
 }

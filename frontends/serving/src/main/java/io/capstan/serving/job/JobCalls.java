@@ -67,7 +67,7 @@ record JobCalls(JobNode node, StandingWork work, String user, JobCall call) {
         } catch (MalformedDataException | SecretUnavailable invalid) {
             return new Refusal(ErrorCode.MALFORMED, String.valueOf(invalid.getMessage()));
         } catch (CapstanException failure) {
-            return failure.toOutcome();
+            return failure.outcome();
         }
     }
 

@@ -53,7 +53,7 @@ final class KeyValueSteps {
                     .map(KeyValueSteps::kindOf)
                     .orElse(Kind.UNKNOWN)
                     .because(
-                            failure.toOutcome() instanceof Outcome.Unknown(String reason)
+                            failure.outcome() instanceof Outcome.Unknown(String reason)
                                     ? reason
                                     : String.valueOf(failure.getMessage()));
         }
