@@ -113,8 +113,8 @@ keep_build() {
     mv "$stamp" "$folder/stamp" || return 1
     printf '%s\n' "$name" >"$state/current.new"
     mv "$state/current.new" "$state/current" || return 1
-    for old in $(ls -dt "$state"/build-*/ | tail -n "+$((builds_kept + 1))"); do
-        rm -rf "$old"
+    (cd "$state" && ls -dt build-*/) | tail -n "+$((builds_kept + 1))" | while read -r old; do
+        rm -rf "${state:?}/$old"
     done
 }
 
