@@ -13,7 +13,7 @@ stage() {
     { time "$@" >"$files.log" 2>&1; } 2>"$files.time" || verdict=FAILED
     stage_counts "$files.log" "$verdict" >"$files.counts"
     read -r wall user system < <(tail -n 1 "$files.time")
-    [ "$verdict" != ok ] || [ "$(<"$files.counts")" != '0 0 1' ] || verdict=skipped
+    [ "$verdict" != ok ] || [[ $(<"$files.counts") != '0 0 '* ]] || verdict=skipped
     printf '%-28s %-7s %4d s, %4d s of processor time\n' "$name" "$verdict" "$wall" "$((user + system))"
     [ "$verdict" = ok ] || show_end "$files.log"
     echo "$verdict" >"$files.verdict"
