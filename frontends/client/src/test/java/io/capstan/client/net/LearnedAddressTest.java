@@ -11,8 +11,7 @@ import io.capstan.core.wire.ConnectionFrames;
 import io.capstan.core.wire.NodeIdentity;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,8 +28,9 @@ class LearnedAddressTest implements LinkConnections.Listener {
     private static final NodeIdentity EXPECTED = new NodeIdentity(new ClusterId(7), new NodeId(2));
     private static final Bytes QUESTION = ConnectionFrames.identityQuestion(EXPECTED);
 
-    private final EventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    @SuppressWarnings("deprecation") // these tests also run with Netty 4.1
+    private final EventLoopGroup group = new NioEventLoopGroup(1);
+
     private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
 
     @Override

@@ -18,9 +18,11 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A write that reached no node is reported as refused, because it certainly had no effect.
+@Tag("slow")
 class UnreachableNodeTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Calls a socket of the test, which answers by hand.
@@ -119,6 +120,7 @@ class JdkHttpCallerTest {
     }
 
     @Test
+    @Tag("slow")
     void anAnswerThatBreaksOffOrHangsIsUnknown() throws IOException {
         assertThat(answered("200 OK", "\r\nContent-Length: 9", "{"))
                 .isInstanceOf(HttpAnswer.Unknown.class);

@@ -107,6 +107,7 @@ class ArchitectureTest {
         capstan =
                 new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .withImportOption(location -> !location.contains("-tests.jar"))
                         .importPackages("io.capstan");
         assertThat(capstan.size()).as("classes found").isGreaterThan(10);
     }

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Checks that the table of the public API in `docs/use/client.md` is complete.
-/// `scripts/check-api.sh` checks that its types stay compatible.
+/// Checks that the table of the public API in `docs/use/client.md` is complete. [ReleasedApiTest]
+/// checks that its types stay compatible.
 class PublicApiTest {
     private static final Path ROOT = RepositoryRoot.path();
     private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Bytes through a proxy, with and without link faults.
@@ -79,6 +80,7 @@ class LinkProxyTest {
     }
 
     @Test
+    @Tag("slow")
     void aStalledLinkDeliversItsBytesAfterHealing() throws IOException {
         there.set(Optional.of(new LinkFault.Stall()));
         send(dialled, "held");
