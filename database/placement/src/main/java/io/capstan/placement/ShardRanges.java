@@ -3,6 +3,7 @@ package io.capstan.placement;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import java.math.BigInteger;
@@ -20,7 +21,7 @@ public final class ShardRanges {
 
     /// The ranges of a new table's shards.
     public static List<KeyRange> of(TablePolicy policy) {
-        return policy.keepsPrefixes()
+        return TableProtocol.of(policy).keepsPrefixes()
                 ? evenly(policy.shards())
                 : of(policy.partitioning(), policy.shards());
     }

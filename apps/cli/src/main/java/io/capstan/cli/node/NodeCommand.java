@@ -3,6 +3,7 @@ package io.capstan.cli.node;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
+import io.capstan.cli.compat.EarlierJoins;
 import io.capstan.cli.job.JobWaiter;
 import io.capstan.cli.job.RemovalFormatter;
 import io.capstan.cli.job.WaitOptions;
@@ -10,21 +11,17 @@ import io.capstan.cli.status.LocalityColumn;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation;
-import io.capstan.core.request.ErrorCode;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.UnreplicatedRows;
 import io.capstan.sqlstore.SqlTableNames;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -42,11 +39,6 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class NodeCommand implements Runnable {
-    /// How long to wait for a replacement node to appear in the catalog.
-    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
-
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-
     private final Terminal terminal;
 
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -120,7 +112,7 @@ public final class NodeCommand implements Runnable {
                 terminal,
                 client -> {
                     NodeEntry leaves = client.node(old);
-                    NodeId comes = awaitNode(client, replacement);
+                    NodeId comes = EarlierJoins.awaitNode(client, replacement);
                     return runJob(
                             client, leaves, () -> client.replaceNode(leaves.id(), comes), waiting);
                 });
@@ -186,20 +178,6 @@ public final class NodeCommand implements Runnable {
                     terminal.out().println(name + " can get replicas again");
                     return ExitCode.OK;
                 });
-    }
-
-    /// A node of an earlier release reports that it is ready before it appears in the catalog.
-    private static NodeId awaitNode(CapstanClient client, String name) {
-        long until = System.nanoTime() + JOIN_TIMEOUT.toNanos();
-        while (true) {
-            try {
-                return client.node(name).id();
-            } catch (CapstanException e) {
-                boolean mayCome = e.is(ErrorCode.UNKNOWN_NODE);
-                if (!mayCome || System.nanoTime() > until || Thread.interrupted()) throw e;
-                LockSupport.parkNanos(name, POLL_INTERVAL.toNanos());
-            }
-        }
     }
 
     /// Looks up first what would be lost with the node: the job may give it up at once.

@@ -2,6 +2,7 @@ package io.capstan.server.health;
 
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -123,7 +124,9 @@ public record ShardHealth(
     }
 
     private boolean isLeaderless() {
-        return guarantees().filter(all -> !all.policy().has(Trait.LEADER)).isPresent();
+        return guarantees()
+                .filter(all -> !TableProtocol.of(all.policy()).has(Trait.LEADER))
+                .isPresent();
     }
 
     /// Empty if the table or its protocol is unknown.

@@ -3,6 +3,7 @@ package io.capstan.server.health;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -25,8 +26,8 @@ public final class UnreplicatedRows {
         List<ShardDescriptor> shards = catalog.shards();
         return catalog.tables().stream()
                 .filter(table ->
-                        !table.policy().has(Trait.ONE_ORDER)
-                                || table.policy().has(Trait.LOSSY_FAILOVER))
+                        !TableProtocol.of(table.policy()).has(Trait.ONE_ORDER)
+                                || TableProtocol.of(table.policy()).has(Trait.LOSSY_FAILOVER))
                 .filter(table ->
                         shards.stream()
                                 .filter(shard -> shard.table().equals(table.id()))
@@ -44,7 +45,7 @@ public final class UnreplicatedRows {
                         .filter(holder -> !shard.replicaOn(node).equals(Optional.of(holder)))
                         .count();
         int written =
-                policy.has(Trait.ONE_ORDER)
+                TableProtocol.of(policy).has(Trait.ONE_ORDER)
                         ? Protocols.REGISTRY
                                 .named(policy.replication())
                                 .map(rules -> rules.guarantees(policy).writeQuorum())

@@ -217,7 +217,8 @@ final class RequestRules {
     /// The earliest time whose rows the request asks for. A feed without one order shows only
     /// present rows.
     private HybridTime earliestTime(TableEntry table) {
-        if (request.operation() instanceof FeedPoll poll && table.policy().has(Trait.ONE_ORDER))
+        if (request.operation() instanceof FeedPoll poll
+                && catalog.protocol(table).has(Trait.ONE_ORDER))
             return poll.spans().stream()
                     .map(FeedSpan::time)
                     .filter(time -> !time.equals(HybridTime.ZERO))
@@ -414,7 +415,9 @@ final class RequestRules {
     private void require(Privilege privilege, TableEntry table, Bytes key) {
         // A deadline runs a program on its whole partition.
         boolean isDeadline =
-                privilege == WRITE && table.policy().keepsPrefixes() && Deadline.isKey(key);
+                privilege == WRITE
+                        && catalog.protocol(table).keepsPrefixes()
+                        && Deadline.isKey(key);
         require(new Grant(privilege, table.name(), isDeadline ? Partitions.prefixOf(key) : key));
     }
 

@@ -38,6 +38,19 @@ public record TableRow(TableEntry entry, TableProtocol protocol) {
     }
 
     public Bytes encode() {
+        return encode(Fields.NONE);
+    }
+
+    /// Keeps the fields of later releases that the `former` row of the table has.
+    public Bytes encodeInPlaceOf(Bytes former) {
+        if (!hasFields(former)) return encode();
+        SortedMap<Integer, Bytes> unknown = new TreeMap<>(Parts.of(former).fields().byTag());
+        unknown.remove(TRAITS.tag());
+        unknown.remove(OPTIONS.tag());
+        return encode(new Fields(unknown));
+    }
+
+    private Bytes encode(Fields unknown) {
         TablePolicy policy = entry.policy().withCommitWait(false);
         WireWriter out =
                 new WireWriter().raw(WITH_FIELDS).i64(entry.id().value()).text(entry.name());
@@ -46,23 +59,31 @@ public record TableRow(TableEntry entry, TableProtocol protocol) {
         long traits = protocol.traits().stream().mapToLong(TableRow::bit).sum();
         FieldsCodec.INSTANCE.write(
                 policy.describesProtocol()
-                        ? Fields.NONE.with(TRAITS, traits).with(OPTIONS, protocol.options())
-                        : Fields.NONE,
+                        ? unknown.with(TRAITS, traits).with(OPTIONS, protocol.options())
+                        : unknown,
                 out);
         return out.take();
     }
 
     public static TableRow decode(Bytes row) {
         if (!hasFields(row)) return of(TableEntryCodec.INSTANCE.decode(row));
-        WireReader in = new WireReader(row.slice(WITH_FIELDS.length(), row.length()));
-        var plain =
-                new TableEntry(
-                        new TableId(in.i64()), in.text(), TablePolicyCodec.INSTANCE.read(in));
-        Fields fields = FieldsCodec.INSTANCE.read(in);
-        in.requireEnd();
-        return fields.get(TRAITS)
-                .map(bits -> described(plain, bits, fields))
-                .orElseGet(() -> of(plain));
+        Parts parts = Parts.of(row);
+        return parts.fields()
+                .get(TRAITS)
+                .map(bits -> described(parts.plain(), bits, parts.fields()))
+                .orElseGet(() -> of(parts.plain()));
+    }
+
+    private record Parts(TableEntry plain, Fields fields) {
+        static Parts of(Bytes row) {
+            WireReader in = new WireReader(row.slice(WITH_FIELDS.length(), row.length()));
+            var plain =
+                    new TableEntry(
+                            new TableId(in.i64()), in.text(), TablePolicyCodec.INSTANCE.read(in));
+            Fields fields = FieldsCodec.INSTANCE.read(in);
+            in.requireEnd();
+            return new Parts(plain, fields);
+        }
     }
 
     private static TableRow described(TableEntry plain, long bits, Fields fields) {

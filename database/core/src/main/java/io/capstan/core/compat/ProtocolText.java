@@ -19,7 +19,22 @@ import java.util.TreeMap;
 public final class ProtocolText {
     public static final char SEPARATOR = ';';
 
+    /// Stands before the text of a table that keeps prefixes.
+    private static final String PREFIX_MARK = "prefix ";
+
     private ProtocolText() {}
+
+    public static String withPrefixMark(String text) {
+        return PREFIX_MARK + text;
+    }
+
+    public static boolean hasPrefixMark(String text) {
+        return text.startsWith(PREFIX_MARK);
+    }
+
+    public static String withoutPrefixMark(String text) {
+        return text.substring(PREFIX_MARK.length());
+    }
 
     public static String of(String name, Set<Trait> traits, Map<String, String> options) {
         StringBuilder text = new StringBuilder(checked(name)).append(SEPARATOR);
@@ -42,7 +57,7 @@ public final class ProtocolText {
         return isName(text) ? text : text.substring(0, text.indexOf(SEPARATOR));
     }
 
-    /// Routers ask this for every request, so it allocates nothing.
+    /// Clients ask this for every request, so it allocates nothing.
     public static boolean has(String text, Trait trait) {
         int at = text.indexOf(SEPARATOR) + 1;
         for (; at < text.length() && text.charAt(at) != SEPARATOR; at++)

@@ -21,9 +21,9 @@ public final class ReleasedCatalogRows {
     private ReleasedCatalogRows() {}
 
     /// The row of a table as all nodes can read it.
-    public static Bytes toStore(TableEntry table, ClusterVersion version) {
+    public static Bytes toStore(TableEntry table, Optional<Bytes> former, ClusterVersion version) {
         return version.allows(Feature.TAGGED_FIELDS)
-                ? TableRow.of(table).encode()
+                ? TableRow.of(table).encodeInPlaceOf(former.orElse(Bytes.EMPTY))
                 : TableEntryCodec.INSTANCE.encode(table);
     }
 

@@ -35,9 +35,6 @@ public record TablePolicy(
         Optional<Consistency> floor,
         Optional<QuorumPolicy> quorum,
         boolean commitWait) {
-    /// Begins the component `replication` of a table that [#keepsPrefixes]. A further component
-    /// would break the record patterns of existing programs.
-    private static final String PREFIX_MARK = "prefix ";
 
     /// Three replicas with Raft, twelve hash shards, old versions for ten minutes.
     public static final TablePolicy DEFAULT =
@@ -105,7 +102,7 @@ public record TablePolicy(
             boolean commitWait,
             boolean keepsPrefixes) {
         this(
-                keepsPrefixes ? PREFIX_MARK + replication : replication,
+                keepsPrefixes ? ProtocolText.withPrefixMark(replication) : replication,
                 replicas,
                 shards,
                 partitioning,
@@ -125,7 +122,7 @@ public record TablePolicy(
     /// Whether it has `partitioning=prefix`. That is a range table which begins with equal shards,
     /// and never divides the keys that share their first eight bytes.
     public boolean keepsPrefixes() {
-        return partitioning == Partitioning.RANGE && replication.startsWith(PREFIX_MARK);
+        return partitioning == Partitioning.RANGE && ProtocolText.hasPrefixMark(replication);
     }
 
     /// The value of the option `partitioning`.
@@ -149,7 +146,7 @@ public record TablePolicy(
     /// The protocol with its traits and options, for codecs (decision 29).
     @Internal
     public String protocolText() {
-        return keepsPrefixes() ? replication.substring(PREFIX_MARK.length()) : replication;
+        return keepsPrefixes() ? ProtocolText.withoutPrefixMark(replication) : replication;
     }
 
     /// Whether the policy lists its protocol's traits and options, which needs cluster version 9.

@@ -5,6 +5,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.consistency.ByteSizes;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import java.util.List;
@@ -68,14 +69,15 @@ public record MemoryOptions(long share, Eviction eviction) {
 
     /// The policy must have `Trait.IN_MEMORY`.
     public static MemoryOptions of(TablePolicy policy) {
-        String rule = policy.protocolOptions().getOrDefault(EVICTION, Eviction.LRU.word());
+        String rule =
+                TableProtocol.of(policy).options().getOrDefault(EVICTION, Eviction.LRU.word());
         return new MemoryOptions(
                 maxBytes(policy) / policy.shards(),
                 Eviction.valueOf(rule.toUpperCase(Locale.ROOT)));
     }
 
     private static long maxBytes(TablePolicy policy) {
-        String text = policy.protocolOptions().getOrDefault(MAX_BYTES, "");
+        String text = TableProtocol.of(policy).options().getOrDefault(MAX_BYTES, "");
         if (ByteSizes.parse(text) instanceof ParseResult.Value<Long>(Long bytes)) return bytes;
         throw Invariant.violation("%s has no size", policy);
     }

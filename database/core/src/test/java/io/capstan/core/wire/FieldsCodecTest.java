@@ -103,4 +103,16 @@ class FieldsCodecTest {
                 .isEqualTo(
                         "000101010d010175017800000000000000050104726f6f74010000010a61646d696e6973746572012a000201050101610162020b0101740000000000000005");
     }
+
+    @Test
+    void aTableKeepsThemWhenItsProtocolChanges() {
+        TablePolicy other =
+                TablePolicy.DEFAULT.withProtocol("p", Trait.ofConsensusLog(), Map.of("a", "b"));
+        TableRow first = TableRow.of(new TableEntry(new TableId(7), "t", TablePolicy.DEFAULT));
+        TableRow second = TableRow.of(new TableEntry(new TableId(8), "u", other));
+        Bytes stored = withLaterField(first.encode());
+        Bytes changed = second.encodeInPlaceOf(stored);
+        assertThat(TableRow.decode(changed)).isEqualTo(second);
+        assertThat(first.encodeInPlaceOf(changed)).isEqualTo(stored);
+    }
 }

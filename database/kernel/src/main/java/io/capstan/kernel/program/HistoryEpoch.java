@@ -3,6 +3,7 @@ package io.capstan.kernel.program;
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.gateway.Gateways;
 import io.capstan.core.request.Mutation;
@@ -23,8 +24,8 @@ public final class HistoryEpoch {
 
     /// Whether the table's programs give out numbers. Such a table has few partitions.
     public static boolean isKeptIn(String table, TablePolicy policy) {
-        return policy.has(Trait.TRANSACTIONS)
-                && Gateways.keeping(table, policy.keepsPrefixes())
+        return TableProtocol.of(policy).has(Trait.TRANSACTIONS)
+                && Gateways.keeping(table, TableProtocol.of(policy).keepsPrefixes())
                         .filter(gateway -> gateway.keepsEpochs(table))
                         .isPresent();
     }

@@ -15,6 +15,7 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// The rows of the system table that belong to a table's id.
 public final class TableRows {
@@ -23,9 +24,18 @@ public final class TableRows {
 
     /// Writes the row under the table's name.
     public static Mutation put(Catalog catalog, TableEntry table) {
+        return put(catalog, table, Optional.empty());
+    }
+
+    /// The same for a table that continues the one named `former`, whose unknown fields it keeps.
+    public static Mutation replace(Catalog catalog, String former, TableEntry table) {
+        return put(catalog, table, catalog.row(CatalogKeys.table(former)));
+    }
+
+    private static Mutation put(Catalog catalog, TableEntry table, Optional<Bytes> former) {
         return new Mutation.Put(
                 CatalogKeys.table(table.name()),
-                ReleasedCatalogRows.toStore(table, catalog::clusterVersion));
+                ReleasedCatalogRows.toStore(table, former, catalog::clusterVersion));
     }
 
     /// Deletes them all, with the shards. The rows under its name, and those of its copies, stay.

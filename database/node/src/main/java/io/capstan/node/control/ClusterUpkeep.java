@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.compat.ReleasedRoles;
 import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.policy.PolicyChange;
@@ -105,7 +106,7 @@ final class ClusterUpkeep {
                 new ShardResize(
                         change.to().replicas(), ReplicaPlacement.of(catalog, nodes::isAlive));
         if (change.stage() == PolicyChange.Stage.RESIZE
-                && change.to().has(Trait.LEADER_CHANGES_MEMBERS))
+                && TableProtocol.of(change.to()).has(Trait.LEADER_CHANGES_MEMBERS))
             for (ShardDescriptor shard : shards)
                 if (changes.canChange(shard))
                     resize.of(shard).ifPresent(request -> changes.ask(turn, shard, request, false));

@@ -5,6 +5,7 @@ import static io.capstan.core.request.Refusal.refused;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
@@ -57,9 +58,9 @@ record DirectoryRequests(Catalog catalog, CurrentTime now) {
     }
 
     private static Optional<Refusal> refusal(TablePolicy policy, PartitionLayout layout) {
-        if (!policy.has(Trait.SPLITS)
+        if (!TableProtocol.of(policy).has(Trait.SPLITS)
                 || policy.partitioning() != Partitioning.RANGE
-                || policy.keepsPrefixes())
+                || TableProtocol.of(policy).keepsPrefixes())
             return refused(
                     ErrorCode.IMPOSSIBLE_POLICY,
                     "only a table with a log whose keys are in order can have a directory");

@@ -3,6 +3,7 @@ package io.capstan.node.control;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.consistency.ByteSizes;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
@@ -53,7 +54,7 @@ record MemoryCapacity(Catalog catalog, long limit) {
 
     private Optional<Refusal> refusal(
             TableId table, TablePolicy policy, Supplier<Collection<ShardDescriptor>> shards) {
-        if (!policy.has(Trait.IN_MEMORY)) return Optional.empty();
+        if (!TableProtocol.of(policy).has(Trait.IN_MEMORY)) return Optional.empty();
         SortedMap<NodeId, Long> needed = new TreeMap<>();
         for (ShardDescriptor shard : shards.get())
             for (Member member : shard.members())
@@ -76,7 +77,7 @@ record MemoryCapacity(Catalog catalog, long limit) {
     }
 
     private static long share(TablePolicy policy) {
-        return policy.has(Trait.IN_MEMORY) ? MemoryOptions.of(policy).share() : 0;
+        return TableProtocol.of(policy).has(Trait.IN_MEMORY) ? MemoryOptions.of(policy).share() : 0;
     }
 
     private Refusal tooLarge(NodeId node, long needed, long free) {

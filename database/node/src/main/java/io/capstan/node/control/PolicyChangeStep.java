@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -33,7 +34,7 @@ record PolicyChangeStep(
     /// Empty while the change waits for nodes or shards.
     List<Mutation> mutations(HybridTime now) {
         if (isStageComplete()) return begin(change.next(now));
-        if (change.to().has(Trait.LEADER_CHANGES_MEMBERS)) return List.of();
+        if (TableProtocol.of(change.to()).has(Trait.LEADER_CHANGES_MEMBERS)) return List.of();
         return nextDescriptors()
                 .limit(MAX_SHARDS)
                 .<Mutation>map(shard ->
@@ -66,7 +67,7 @@ record PolicyChangeStep(
         from.remove("version_age");
         to.remove("version_age");
         if (!from.equals(to) || catalog.clusterVersion() < Feature.GC_HORIZON.since()) return true;
-        return !change.to().has(Trait.ONE_ORDER)
+        return !TableProtocol.of(change.to()).has(Trait.ONE_ORDER)
                 && catalog.shardsOf(change.table()).values().stream()
                         .anyMatch(shard -> shard.replicaOn(node).isPresent());
     }
@@ -80,7 +81,7 @@ record PolicyChangeStep(
                                             && !needs(catalog, change, node.id())));
         boolean trimsLater =
                 change.stage() == PolicyChange.Stage.RESIZE
-                        && !change.to().has(Trait.LEADER_CHANGES_MEMBERS)
+                        && !TableProtocol.of(change.to()).has(Trait.LEADER_CHANGES_MEMBERS)
                         && !grows();
         return shards().allMatch(shard ->
                 resize.hasSize(shard) && (trimsLater || !shard.configuration().isJoint()));
@@ -117,7 +118,7 @@ record PolicyChangeStep(
         Bytes mark = CatalogKeys.commitWait(name());
         return List.of(
                 stage,
-                TableRows.put(catalog, table),
+                TableRows.replace(catalog, name(), table),
                 next.to().commitWait()
                         ? new Mutation.Put(mark, Bytes.EMPTY)
                         : new Mutation.Delete(mark));

@@ -2,6 +2,7 @@ package io.capstan.node.control;
 
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -207,7 +208,7 @@ record SystemGroup(
     private int votersWantedBy(TableId table) {
         int replicas = catalog.replicaPolicy(table).orElseThrow().replicas();
         return catalog.guarantees(table)
-                .filter(its -> its.policy().has(Trait.EPOCHS))
+                .filter(its -> TableProtocol.of(its.policy()).has(Trait.EPOCHS))
                 .map(its -> Math.max(replicas, 2 * its.writeFaultTolerance() + 1))
                 .orElse(replicas);
     }

@@ -7,6 +7,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
@@ -95,7 +96,7 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
     }
 
     static Optional<Refusal> prefixRefusal(Catalog catalog, TablePolicy policy) {
-        return policy.keepsPrefixes()
+        return TableProtocol.of(policy).keepsPrefixes()
                 ? catalog.versionRefusal(Feature.PREFIX_PARTITIONS, "partitioning=prefix")
                 : Optional.empty();
     }
@@ -107,7 +108,7 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
             return catalog.versionRefusal(
                     policy.describesProtocol() ? Feature.SQL_CELLS : Feature.CELLS,
                     "conflict=cells");
-        if (policy.has(Trait.IN_MEMORY))
+        if (TableProtocol.of(policy).has(Trait.IN_MEMORY))
             return catalog.versionRefusal(Feature.MEMORY_TABLES, "durability=memory");
         if (policy.describesProtocol())
             return catalog.versionRefusal(

@@ -77,7 +77,7 @@ record TableRenaming(
             // The new rows first, so that no node finds the id without a table.
             if (old.policy().commitWait())
                 mutations.add(new Mutation.Put(CatalogKeys.commitWait(table.to()), Bytes.EMPTY));
-            mutations.add(TableRows.put(catalog, renamed));
+            mutations.add(TableRows.replace(catalog, table.from(), renamed));
             mutations.add(new Mutation.Delete(from));
             if (old.policy().commitWait()) mutations.add(new Mutation.Delete(mark));
         }

@@ -1,5 +1,6 @@
 package io.capstan.node.handshake;
 
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.Member;
@@ -100,7 +101,9 @@ final class StartProgress {
     private int smallestQuorum(ShardDescriptor shard) {
         int majority = shard.configuration().voters().size() / 2 + 1;
         return catalog.guarantees(shard.table())
-                .filter(its -> its.policy().describesProtocol() && its.policy().has(Trait.LEADER))
+                .filter(its ->
+                        its.policy().describesProtocol()
+                                && TableProtocol.of(its.policy()).has(Trait.LEADER))
                 .map(its -> Math.min(majority, its.writeQuorum()))
                 .orElse(majority);
     }

@@ -1,6 +1,7 @@
 package io.capstan.node.host;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -68,7 +69,7 @@ public record NodeStatus(
 
         /// Whether its table is known to work without leaders.
         public boolean isLeaderless() {
-            return policy.filter(its -> !its.has(Trait.LEADER)).isPresent();
+            return policy.filter(its -> !TableProtocol.of(its).has(Trait.LEADER)).isPresent();
         }
 
         /// Whether it needs a leader and knows none.

@@ -29,9 +29,10 @@ public record QuorumNeeds(int replicas, Map<String, String> regions) {
     public static final QuorumNeeds NONE = new QuorumNeeds(0, Collections.emptySortedMap());
 
     static QuorumNeeds of(Catalog catalog, ShardDescriptor shard) {
+        if (!catalog.has(shard, Trait.REQUEST_QUORUMS)) return NONE;
         TablePolicy policy =
                 catalog.table(shard.table()).map(TableEntry::policy).orElse(TablePolicy.DEFAULT);
-        if (!policy.has(Trait.REQUEST_QUORUMS)) return NONE;
+
         Optional<PolicyChange> change =
                 catalog.policyChange(shard.table()).filter(PolicyChange::isChangingQuorums);
         boolean isLocal =

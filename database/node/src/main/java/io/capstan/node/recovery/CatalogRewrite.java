@@ -169,6 +169,7 @@ final class CatalogRewrite {
     private void put(TableEntry table) {
         rows.put(
                 CatalogKeys.table(table.name()),
-                ReleasedCatalogRows.toStore(table, old::clusterVersion));
+                ReleasedCatalogRows.toStore(
+                        table, old.row(CatalogKeys.table(table.name())), old::clusterVersion));
     }
 }

@@ -2,6 +2,7 @@ package io.capstan.node.recovery;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.BoundsVersion;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -135,7 +136,7 @@ final class FolderDraft {
     private boolean hasLog(ShardStore state) {
         return state.shard().equals(ShardId.SYSTEM)
                 || catalog.table(state.descriptor().table())
-                        .filter(table -> table.policy().has(Trait.ONE_ORDER))
+                        .filter(table -> TableProtocol.of(table.policy()).has(Trait.ONE_ORDER))
                         .isPresent();
     }
 

@@ -1,6 +1,7 @@
 package io.capstan.node.recovery;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.node.Protocols;
@@ -24,7 +25,7 @@ final class OneReplica {
         if (check instanceof PolicyCheck.Accepted one && one.policy().replicas() == 1)
             return one.policy();
         SortedMap<String, String> options = PolicyOptions.toOptions(old);
-        options.keySet().removeAll(old.protocolOptions().keySet());
+        options.keySet().removeAll(TableProtocol.of(old).options().keySet());
         options.remove("replication");
         options.putAll(changes);
         return Protocols.REGISTRY.parse(options).orElseThrow();

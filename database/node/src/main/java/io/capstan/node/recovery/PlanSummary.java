@@ -5,6 +5,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -103,7 +104,7 @@ public record PlanSummary(
                         .orElse(HybridTime.ZERO);
         return new Table(
                 table.name(),
-                !table.policy().has(Trait.ONE_ORDER),
+                !TableProtocol.of(table.policy()).has(Trait.ONE_ORDER),
                 plan.wantedPolicy(table).replicas(),
                 former,
                 recovered.replication(),

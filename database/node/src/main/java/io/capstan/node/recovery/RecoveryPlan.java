@@ -5,6 +5,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -173,7 +174,8 @@ final class RecoveryPlan {
     private void recover(TableEntry table, ShardChoice choice, CatalogRewrite rewrite) {
         List<RecoveredShard> shards = choice.of(table);
         tables.put(table.id(), shards);
-        if (!table.policy().has(Trait.IN_MEMORY)) noteLosses(table, shards, rewrite);
+        if (!TableProtocol.of(table.policy()).has(Trait.IN_MEMORY))
+            noteLosses(table, shards, rewrite);
         rewrite.setShards(
                 table.id(),
                 shards.stream().map(RecoveredShard::row).toList(),
@@ -183,7 +185,7 @@ final class RecoveryPlan {
                                         .map(ShardCopy::descriptor)
                                         .filter(shard -> shard.table().equals(table.id())))
                         .toList());
-        if (table.policy().has(Trait.ONE_ORDER))
+        if (TableProtocol.of(table.policy()).has(Trait.ONE_ORDER))
             rewrite.setOneReplica(table, wantedPolicy(table).replicas());
     }
 

@@ -3,6 +3,7 @@ package io.capstan.node.recovery;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.BoundsVersion;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -76,8 +77,8 @@ final class ShardChoice {
     /// In the order of their keys.
     List<RecoveredShard> of(TableEntry table) {
         List<ShardCopy> own = copiesOf(table.id());
-        if (table.policy().has(Trait.IN_MEMORY)) return withLog(table, List.of());
-        if (table.policy().has(Trait.ONE_ORDER)) return withLog(table, own);
+        if (TableProtocol.of(table.policy()).has(Trait.IN_MEMORY)) return withLog(table, List.of());
+        if (TableProtocol.of(table.policy()).has(Trait.ONE_ORDER)) return withLog(table, own);
         if (!catalog.hasAllShards(table.id()))
             throw new RecoveryException(
                     "no survivor knows all shards of table '"

@@ -2,6 +2,7 @@ package io.capstan.node.replica;
 
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ShardId;
@@ -45,7 +46,7 @@ public final class MemoryTables {
 
     /// Whether the replica of this shard fits beside the others if its table has this policy.
     boolean fits(ShardId shard, TablePolicy policy) {
-        return !policy.has(Trait.IN_MEMORY)
+        return !TableProtocol.of(policy).has(Trait.IN_MEMORY)
                 || reservedBeside(shard) + MemoryOptions.of(policy).share() <= limit;
     }
 

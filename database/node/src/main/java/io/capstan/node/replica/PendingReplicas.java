@@ -1,6 +1,7 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -198,7 +199,8 @@ final class PendingReplicas {
                 Protocols.named(policy.get().replication()).orElseThrow();
         policy.get().quorum().ifPresent(quorum -> store.useConflictRule(quorum.conflict()));
         stored.remove(store.shard());
-        if (policy.get().has(Trait.IN_MEMORY)) return openInMemory(protocol, policy.get(), store);
+        if (TableProtocol.of(policy.get()).has(Trait.IN_MEMORY))
+            return openInMemory(protocol, policy.get(), store);
         ReplicaSlot<?> slot =
                 replicaFactory.open(
                         protocol,

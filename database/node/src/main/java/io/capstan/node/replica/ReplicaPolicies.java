@@ -1,6 +1,7 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.policy.PolicyChange;
@@ -48,7 +49,7 @@ public final class ReplicaPolicies {
     private static boolean needsRestart(ReplicaSlot<?> slot, PolicyChange change) {
         TablePolicy next = change.replicaPolicy();
         boolean wasResizing = slot.policyChange != null && slot.policyChange.isResizing();
-        return !next.has(Trait.ONE_ORDER)
+        return !TableProtocol.of(next).has(Trait.ONE_ORDER)
                 && (wasResizing != change.isResizing()
                         || next.replicas() != slot.policy.replicas()
                         || !next.quorum().equals(slot.policy.quorum())

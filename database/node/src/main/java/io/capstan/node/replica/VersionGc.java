@@ -6,6 +6,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.Feature;
@@ -171,7 +172,7 @@ public final class VersionGc implements HostPart {
     /// began before the deletion can still arrive within one period.
     private static Duration retentionOf(TablePolicy policy) {
         Duration age = policy.versionAge();
-        if (!policy.has(Trait.ONE_ORDER)) return age.multipliedBy(2);
+        if (!TableProtocol.of(policy).has(Trait.ONE_ORDER)) return age.multipliedBy(2);
         return age.compareTo(VersionHold.MIN_RETENTION) < 0 ? VersionHold.MIN_RETENTION : age;
     }
 

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.ClusterSetting;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.Partitioning;
@@ -183,7 +184,8 @@ final class Resizing {
                 && left.view.ownPlacement().isEmpty()
                 && right.view.ownPlacement().isEmpty()
                 && left.view.holders().stream().allMatch(left.rule::allows)
-                && !((policy.partitioning() == Partitioning.HASH || policy.keepsPrefixes())
+                && !((policy.partitioning() == Partitioning.HASH
+                                || TableProtocol.of(policy).keepsPrefixes())
                         && ShardRanges.isFirstBoundary(boundary, policy.shards()));
     }
 

@@ -2,6 +2,7 @@ package io.capstan.placement.balance;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -53,7 +54,7 @@ public record ShardView(
     }
 
     boolean has(Trait trait) {
-        return table.policy().has(trait);
+        return TableProtocol.of(table.policy()).has(trait);
     }
 
     Optional<Placement> ownPlacement() {

@@ -2,6 +2,7 @@ package io.capstan.replication.paxos;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.policy.CardText;
@@ -150,7 +151,7 @@ final class PaxosRules implements ProtocolRules {
     }
 
     static QuorumSystem quorumsOf(TablePolicy policy) {
-        Map<String, String> options = policy.protocolOptions();
+        Map<String, String> options = TableProtocol.of(policy).options();
         String columns = options.get(COLUMNS);
         if (columns != null) return new QuorumSystem.Grid(Integer.parseInt(columns));
         return new QuorumSystem.Sizes(

@@ -1,6 +1,7 @@
 package io.capstan.replication.primarybackup;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import java.util.Locale;
 import java.util.Map;
 
@@ -27,7 +28,7 @@ record PrimaryBackupOptions(Ack ack, int minInSync) {
     }
 
     static PrimaryBackupOptions of(TablePolicy policy) {
-        Map<String, String> options = policy.protocolOptions();
+        Map<String, String> options = TableProtocol.of(policy).options();
         String least = options.get(MIN_IN_SYNC);
         return new PrimaryBackupOptions(
                 Ack.valueOf(options.getOrDefault(ACK, "sync").toUpperCase(Locale.ROOT)),

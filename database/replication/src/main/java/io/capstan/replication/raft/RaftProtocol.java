@@ -1,5 +1,6 @@
 package io.capstan.replication.raft;
 
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.ProtocolRules;
 import io.capstan.core.policy.RaftRules;
@@ -27,7 +28,7 @@ public final class RaftProtocol implements ReplicationProtocol<TermMessage> {
 
     @Override
     public Replica<TermMessage> open(ReplicaContext context, RecoveredState recovered) {
-        return context.policy().has(Trait.IN_MEMORY)
+        return TableProtocol.of(context.policy()).has(Trait.IN_MEMORY)
                 ? new MemoryReplica(new MemoryState(context, recovered), recovered)
                 : new RaftReplica(context, recovered);
     }

@@ -55,6 +55,7 @@ final class OwnAccounts implements Accounts {
     private Roles roles = NONE;
     private long readAtNanos;
     private boolean wasRead;
+    private boolean isUpgrading;
 
     OwnAccounts(GatewayNode node) {
         this.node = node;
@@ -78,10 +79,28 @@ final class OwnAccounts implements Accounts {
         return table.get(KEY)
                 .map(found -> {
                     found.ifPresent(this::keep);
+                    found.map(Row::value).ifPresent(this::upgrade);
                     readAtNanos = now;
                     wasRead = true;
                     return Nothing.NOTHING;
                 });
+    }
+
+    /// Rewrites a row of an outdated form. No call waits for that, and the next read repeats it if
+    /// it fails.
+    private void upgrade(Bytes stored) {
+        if (isUpgrading) return;
+        Optional<Bytes> upgraded =
+                ReleasedRoles.upgraded(
+                        Optional.of(stored.slice(1, stored.length())),
+                        feature -> node.view().allows(feature));
+        if (upgraded.isEmpty()) return;
+        isUpgrading = true;
+        var write =
+                Requests.compareAndSet(
+                        KEY, Optional.of(stored), stored.slice(0, 1).concat(upgraded.get()));
+        table.submit(Consistency.LINEARIZABLE, write)
+                .whenDone(_ -> isUpgrading = false, _ -> isUpgrading = false);
     }
 
     private void keep(Row read) {

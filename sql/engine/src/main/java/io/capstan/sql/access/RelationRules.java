@@ -4,13 +4,13 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.compat.EarlierGrants;
+import io.capstan.sql.access.compat.EarlierOwners;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.VirtualTable;
-import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -28,7 +28,8 @@ record RelationRules(Rights rights, boolean isSecure) {
         Relation relation = need.relation();
         if (relation instanceof VirtualTable && CatalogNamespace.isSystemSchema(relation.schema()))
             return ofSystemTable(relation);
-        if (isUnownedTemporary(rights, relation.oid(), isSecure)) return Optional.empty();
+        if (EarlierOwners.isUnownedTemporary(rights, relation.oid(), isSecure))
+            return Optional.empty();
         CatalogEntry entry =
                 rights.catalog()
                         .entry(relation.oid())
@@ -83,13 +84,6 @@ record RelationRules(Rights rights, boolean isSecure) {
                 "permission denied: "
                         + Permissions.denial(
                                 rights.who().role(), Grant.on(missing, need.relation().name())));
-    }
-
-    /// Below cluster version 12, a temporary object gets no owner.
-    static boolean isUnownedTemporary(Rights rights, int oid, boolean isSecure) {
-        return isSecure
-                && SchemaDefinition.isTemporary(oid)
-                && AccessList.of(rights.catalog(), oid, 0).oid() == 0;
     }
 
     private boolean isHeldOnColumns(Need need) {

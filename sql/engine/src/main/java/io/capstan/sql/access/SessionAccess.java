@@ -1,6 +1,7 @@
 package io.capstan.sql.access;
 
 import io.capstan.sql.access.compat.EarlierGrants;
+import io.capstan.sql.access.compat.EarlierOwners;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -322,7 +323,7 @@ public final class SessionAccess {
     public void require(CatalogEntry entry, int privileges) {
         if (isSuperuser()
                 || (rights().hasAny(entry, privileges) && !isRevoked(entry, privileges))
-                || RelationRules.isUnownedTemporary(
+                || EarlierOwners.isUnownedTemporary(
                         rights(), entry.oid(), roles.policy().isPresent())) return;
         if (entry instanceof SequenceDefinition sequence
                 && roles.policy().isPresent()

@@ -2,6 +2,7 @@ package io.capstan.sql.access;
 
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
+import io.capstan.sql.access.compat.EarlierOwners;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -124,7 +125,7 @@ final class StatementRules {
     }
 
     private void requireOwner(CatalogEntry entry, QualifiedName name) {
-        if (RelationRules.isUnownedTemporary(
+        if (EarlierOwners.isUnownedTemporary(
                 rights, entry.oid(), access.roles().policy().isPresent())) return;
         if (entry instanceof TableDefinition table
                 && !table.name().equals(name.name())

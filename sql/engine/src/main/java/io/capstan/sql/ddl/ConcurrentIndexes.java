@@ -157,9 +157,10 @@ public final class ConcurrentIndexes {
                 .filter(found -> found.index().isValid() || found.index().state() == State.READY)
                 .orElseThrow(() ->
                         SqlErrors.of(
-                                SqlState.UNDEFINED_OBJECT,
-                                "index \"%s\" was dropped while it was being built",
-                                built.index().name()));
+                                        SqlState.UNDEFINED_OBJECT,
+                                        "index \"%s\" was dropped while it was being built",
+                                        built.index().name())
+                                .because(SqlException.Reason.NOT_OF_CATALOG));
     }
 
     /// The index as the transaction's catalog has it.

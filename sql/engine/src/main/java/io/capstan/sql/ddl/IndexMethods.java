@@ -118,6 +118,7 @@ record IndexMethods(SchemaEdit edit, IndexMethod method) {
                                         "data type %s has no default operator class for access method \"%s\"",
                                         type.displayName(),
                                         method.sqlName())
+                                .because(SqlException.Reason.NOT_OF_CATALOG)
                                 .withHint(
                                         "You must specify an operator class for the index or define a default operator class for the data type."));
     }

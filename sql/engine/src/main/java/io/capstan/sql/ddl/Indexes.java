@@ -95,9 +95,10 @@ record Indexes(SchemaEdit edit) {
     static void requireIndexable(SqlType type) {
         if (!type.isComparable())
             throw SqlErrors.of(
-                    SqlState.UNDEFINED_OBJECT,
-                    "data type %s has no default operator class for access method \"btree\"",
-                    type.displayName());
+                            SqlState.UNDEFINED_OBJECT,
+                            "data type %s has no default operator class for access method \"btree\"",
+                            type.displayName())
+                    .because(SqlException.Reason.NOT_OF_CATALOG);
         if (!KeyEncoding.supports(type))
             throw SqlException.unsupported("an index on type " + type.displayName());
     }

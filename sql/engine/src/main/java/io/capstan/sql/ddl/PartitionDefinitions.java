@@ -107,10 +107,11 @@ record PartitionDefinitions(SchemaEdit edit, TableDefinition table) {
                     type.displayName());
         if (!type.isComparable())
             throw SqlErrors.of(
-                    SqlState.UNDEFINED_OBJECT,
-                    "data type %s has no default operator class for access method \"%s\"",
-                    type.displayName(),
-                    hashed ? "hash" : "btree");
+                            SqlState.UNDEFINED_OBJECT,
+                            "data type %s has no default operator class for access method \"%s\"",
+                            type.displayName(),
+                            hashed ? "hash" : "btree")
+                    .because(SqlException.Reason.NOT_OF_CATALOG);
         if (hashed && !PartitionHash.supports(type))
             throw SqlException.unsupported("hash partitioning by type " + type.displayName());
     }

@@ -1,13 +1,12 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.ddl.compat.EarlierStorageOptions;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexMethod;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.ObjectProperty;
-import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.syntax.Option;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,13 +77,12 @@ record StorageOptions(SchemaEdit edit) {
         new Comments(edit).set(ObjectProperty.STORAGE_OPTIONS, oid, options);
     }
 
-    /// Earlier releases kept `fillfactor` among the options of the policy.
     private void removeFromDefinition(int oid, List<Option> removed) {
-        if (!(edit.catalog().entry(oid).orElse(null) instanceof TableDefinition table)) return;
-        TableStorage storage = table.storage();
-        List<String> rest = without(storage.options(), removed);
-        if (!rest.equals(storage.options()))
-            edit.put(table.withStorage(new TableStorage(storage.keyspace(), storage.id(), rest)));
+        edit.catalog()
+                .entry(oid)
+                .flatMap(entry ->
+                        EarlierStorageOptions.trimmed(entry, stored -> without(stored, removed)))
+                .ifPresent(edit::put);
     }
 
     private static List<String> without(List<String> options, List<Option> removed) {

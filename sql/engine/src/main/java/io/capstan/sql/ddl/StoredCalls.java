@@ -1,6 +1,7 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.core.format.Feature;
+import io.capstan.sql.ddl.compat.EarlierBindings;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.schema.CatalogEntry;
@@ -9,8 +10,6 @@ import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
-import io.capstan.sql.schema.SchemaPath;
-import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
@@ -19,7 +18,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a new or renamed routine or operator from changing what stored texts call.
@@ -107,7 +105,7 @@ record StoredCalls(SchemaEdit edit, CatalogNamespace before) {
     }
 
     private void record(int oid, List<StoredText> old) {
-        var found = old.stream().map(this::bindingsOf).iterator();
+        var found = old.stream().map(new EarlierBindings(before)::of).iterator();
         Map<ObjectProperty, Bindings> properties = new EnumMap<>(ObjectProperty.class);
         edit.putUnchecked(
                 StoredText.map(
@@ -123,33 +121,5 @@ record StoredCalls(SchemaEdit edit, CatalogNamespace before) {
                         }));
         properties.forEach(
                 (property, bindings) -> new NewTexts(edit).record(property, oid, bindings));
-    }
-
-    /// The narrowest bindings with which the text calls what it has called so far.
-    private Bindings bindingsOf(StoredText text) {
-        if (text.bindings().areRecorded()) return text.bindings();
-        SqlCatalog catalog = before.catalog();
-        TextMeaning meaning = TextMeaning.of(text, before);
-        List<Integer> used = meaning.binder().usedObjects();
-        Stream<String> schemas =
-                used.stream()
-                        .flatMap(oid -> catalog.object(SchemaObject.class, oid).stream())
-                        .map(object -> catalog.schema(object.schemaOid()).name());
-        Bindings withPath =
-                new Bindings(
-                        SchemaPath.oids(
-                                catalog,
-                                Stream.concat(Stream.of(SchemaDefinition.PUBLIC.name()), schemas)
-                                        .distinct()
-                                        .toList()),
-                        used,
-                        true);
-        return Stream.of(
-                        new Bindings(SchemaPath.oids(catalog, List.of()), used, true),
-                        withPath,
-                        withPath.asWritten())
-                .filter(each -> TextMeaning.of(text.with(each), before).callsSameAs(meaning))
-                .findFirst()
-                .orElse(Bindings.NONE);
     }
 }

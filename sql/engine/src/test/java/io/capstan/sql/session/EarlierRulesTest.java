@@ -2,12 +2,17 @@ package io.capstan.sql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.table.transaction.StoredSettings;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What is created now gets PostgreSQL's rules, and what an upgrade has found keeps its own.
 class EarlierRulesTest {
+    private static final String FALSE_GRANT = Bytes.utf8("sql.attribute.").hex();
     private static final String NAMESAKES =
             """
             create function hashtextextended(text, bigint) returns bigint return 1;
@@ -93,5 +98,25 @@ class EarlierRulesTest {
                 .containsExactlyInAnyOrder("founder", "bob", "boss");
         assertThat(db.rows("set session authorization ann; set role boss; show is_superuser"))
                 .containsExactly("on");
+    }
+
+    @Test
+    void theRolesOfAnInsecureClusterLoseTheirFalseGrants() {
+        String attributes = "select rolcreatedb, rolconnlimit from pg_roles where rolname = 'ann'";
+        db.store().setClusterVersion(14);
+        db.execute("create role ann createdb connection limit 3");
+        db.refreshNode();
+        assertThat(storedRoles()).contains(FALSE_GRANT);
+        db.store().setClusterVersion(15);
+        db.refreshNode();
+        assertThat(storedRoles()).doesNotContain(FALSE_GRANT);
+        assertThat(db.connect().rows(attributes)).containsExactly("t|3");
+    }
+
+    private String storedRoles() {
+        Bytes key = StorageKeys.prefix(0).concat(Bytes.utf8("u"));
+        return Objects.requireNonNull(
+                        db.store().getNewestAtHand(new StoredSettings(null).keyspace(), key))
+                .hex();
     }
 }

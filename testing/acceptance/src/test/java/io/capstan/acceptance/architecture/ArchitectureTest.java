@@ -22,6 +22,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.capstan.core.Bytes;
+import io.capstan.core.compat.ProtocolText;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.planted.EarlierRows;
 import io.capstan.core.planted.PlantedTextSearches;
@@ -319,13 +320,15 @@ class ArchitectureTest {
     }
 
     @Test
-    void noRequestReadsTheTextOfAPolicy() {
+    void nodesAskATableProtocolForTraitsAndOptions() {
         noClasses()
                 .that()
                 .resideInAnyPackage(
-                        "io.capstan.node.router",
-                        "io.capstan.node.dispatch",
-                        "io.capstan.node.catalog",
+                        "io.capstan.kernel..",
+                        "io.capstan.node..",
+                        "io.capstan.placement..",
+                        "io.capstan.replication..",
+                        "io.capstan.server..",
                         "io.capstan.storage..",
                         "io.capstan.transaction..")
                 .should()
@@ -335,6 +338,14 @@ class ArchitectureTest {
                                                 "has|keepsPrefixes|runsPrograms|protocolOptions|protocolText"))
                                 .and(target(owner(belongToAnyOf(TablePolicy.class)))))
                 .because("the catalog and the replica have its TableProtocol")
+                .check(capstan);
+        noClasses()
+                .that(
+                        not(resideInAPackage("..compat.."))
+                                .and(not(belongToAnyOf(TablePolicy.class))))
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(ProtocolText.class)
                 .check(capstan);
     }
 

@@ -2,6 +2,7 @@ package io.capstan.node.control.balance;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.directory.DirectoryEntry;
@@ -85,7 +86,7 @@ final class ShardViews {
         List<NodeId> holders = jobs.futureHolders(shard.shard(), voters);
         NodeId leader = jobs.futureLeader(shard.shard()).orElse(past.leader);
         // A leader that cannot be chosen is of no interest to the balancer.
-        boolean hasLeader = table.policy().has(Trait.LEADER_TRANSFER);
+        boolean hasLeader = TableProtocol.of(table.policy()).has(Trait.LEADER_TRANSFER);
         boolean known =
                 hasLeader ? !reported.isNone() && reported.equals(leader) : figures.isPresent();
         return new ShardView(
@@ -179,9 +180,11 @@ final class ShardViews {
 
     private static Optional<Bytes> boundary(
             TableEntry table, ShardDescriptor shard, Bytes key, Optional<Directory> directory) {
-        if (GatewayTables.whyOneShard(table.name(), table.policy().keepsPrefixes()).isPresent())
-            return Optional.empty();
-        if (table.policy().keepsPrefixes()) return SplitJob.partitionStart(shard, key);
+        if (GatewayTables.whyOneShard(
+                        table.name(), TableProtocol.of(table.policy()).keepsPrefixes())
+                .isPresent()) return Optional.empty();
+        if (TableProtocol.of(table.policy()).keepsPrefixes())
+            return SplitJob.partitionStart(shard, key);
         Bytes boundary = boundary(table, shard, key);
         return directory.isEmpty()
                 ? Optional.of(boundary)

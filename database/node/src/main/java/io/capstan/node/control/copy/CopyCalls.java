@@ -3,6 +3,7 @@ package io.capstan.node.control.copy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
@@ -69,7 +70,9 @@ final class CopyCalls {
         writes.add(++last);
         var tag = new RequestTag(new RequestId(client, last), writes.first(), now, true, expiry);
         ReplicaCount count =
-                table.policy().has(Trait.ONE_ORDER) ? ReplicaCount.AS_TABLE : ReplicaCount.ALL;
+                TableProtocol.of(table.policy()).has(Trait.ONE_ORDER)
+                        ? ReplicaCount.AS_TABLE
+                        : ReplicaCount.ALL;
         add(
                 tag,
                 table.id(),

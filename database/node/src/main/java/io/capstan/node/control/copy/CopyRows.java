@@ -7,6 +7,7 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.DeclaredReplicas;
@@ -49,7 +50,7 @@ public record CopyRows(Catalog catalog) {
                 putOrDelete(
                         CatalogKeys.commitWait(name),
                         Optional.of(Bytes.EMPTY).filter(_ -> target.policy().commitWait())));
-        mutations.add(TableRows.put(catalog, target));
+        mutations.add(TableRows.replace(catalog, name, target));
         mutations.add(copy.switchedAt(completeAt).put());
         mutations.add(putOrDelete(Placement.key(target.id()), catalog.row(placement)));
         conditions.addAll(unchanged(DeclaredReplicas.keys(source.id()).toArray(Bytes[]::new)));
@@ -105,7 +106,7 @@ public record CopyRows(Catalog catalog) {
     /// Keeps the versions that the source's feed still has to deliver, also while the job is
     /// paused.
     public static List<Mutation> hold(TableCopy copy, HybridTime since) {
-        if (!copy.source().policy().has(Trait.ONE_ORDER)) return List.of();
+        if (!TableProtocol.of(copy.source().policy()).has(Trait.ONE_ORDER)) return List.of();
         var hold =
                 new VersionHold(
                         since,

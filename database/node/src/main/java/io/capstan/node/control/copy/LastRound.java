@@ -2,6 +2,7 @@ package io.capstan.node.control.copy;
 
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
@@ -60,7 +61,7 @@ final class LastRound {
     }
 
     private List<ShardId> shardsWithLog(TableEntry table) {
-        return table.policy().has(Trait.ONE_ORDER)
+        return TableProtocol.of(table.policy()).has(Trait.ONE_ORDER)
                 ? catalog.shardsOf(table.id()).values().stream()
                         .map(ShardDescriptor::shard)
                         .toList()

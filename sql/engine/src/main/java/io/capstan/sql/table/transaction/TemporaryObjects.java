@@ -121,6 +121,7 @@ public final class TemporaryObjects {
                             SqlState.UNDEFINED_OBJECT,
                             "temporary object \"%s\" is gone, because another session has dropped an object that it used",
                             name)
+                    .because(SqlException.Reason.NOT_OF_CATALOG)
                     .withHint("Create it again, or repeat the statement to do without it.");
         }
     }
