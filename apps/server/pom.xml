@@ -30,7 +30,6 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>
     <!-- of it only plain HTTP/1.1: nothing here is compressed -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion></exclusions></dependency>

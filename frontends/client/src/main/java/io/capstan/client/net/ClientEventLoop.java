@@ -216,7 +216,9 @@ final class ClientEventLoop implements AutoCloseable {
     @SuppressWarnings("deprecation")
     private static EventLoopGroup newLoop(boolean epoll) {
         var threads = new DefaultThreadFactory("capstan-client", true);
-        return epoll ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
+        // A conditional expression would make the verifier load their superclass of Netty 4.2.
+        if (epoll) return new EpollEventLoopGroup(1, threads);
+        return new NioEventLoopGroup(1, threads);
     }
 
     private static Class<? extends Channel> channel(boolean epoll) {
