@@ -1,5 +1,7 @@
 package io.capstan.mutation;
 
+import java.util.Optional;
+import io.capstan.client.gateway.GatewayKind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.ClientCore;
@@ -22,7 +24,14 @@ class MutantClassLoaderTest {
         assertThat(isShared(ClientCore.class, "core")).isFalse();
     }
 
-    private static boolean isShared(Class<?> type, String mutatedModule)
+    @Test void aMutantOfTheClientFindsItsOwnGateways() throws ReflectiveOperationException {
+var loader = new MutantClassLoader(Map.of("io.capstan.client.Mutated", new byte[0]), getClass().getClassLoader());
+Object found = loader.loadClass(GatewayKind.class.getName()).getMethod("keeping", String.class, boolean.class).invoke(null, "redis.0", true);
+assertThat((Optional<?>) found).isPresent();
+assertThat(isShared(NodeId.class, "client.gateway")).isFalse();
+}
+
+private static boolean isShared(Class<?> type, String mutatedModule)
             throws ClassNotFoundException {
         var mutated = Map.of("io.capstan." + mutatedModule + ".Mutated", new byte[0]);
         return new MutantClassLoader(mutated, type.getClassLoader()).loadClass(type.getName())

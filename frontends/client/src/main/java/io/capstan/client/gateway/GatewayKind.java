@@ -34,7 +34,7 @@ public enum GatewayKind {
 
     /// The gateway that keeps this table, if any.
     public static Optional<GatewayDescription> keeping(String table, boolean keepsPrefixes) {
-        return Gateways.keeping(table, keepsPrefixes).map(GatewayDescription.class::cast);
+        return Stream.of(values()).map(GatewayKind::description).filter(its -> keepsPrefixes && its.claims(table)).findFirst();
     }
 
     public GatewayDescription description() {
