@@ -29,15 +29,18 @@ final class MutantClassLoader extends ClassLoader {
                     "client");
 
     /// `core` finds these classes as a service, so a change of one concerns all modules.
-private static final String GATEWAYS = "io.capstan.client.gateway.";
+    private static final String GATEWAYS = "io.capstan.client.gateway.";
 
-private final List<String> mutatedModules;
+    private final List<String> mutatedModules;
     private final Map<String, byte[]> mutated;
 
     MutantClassLoader(Map<String, byte[]> mutated, ClassLoader parent) {
         super("mutant", parent);
         this.mutated = Map.copyOf(mutated);
-        mutatedModules = mutated.keySet().stream().map(name -> name.startsWith(GATEWAYS) ? CORE : moduleOf(name)).toList();
+        mutatedModules =
+                mutated.keySet().stream()
+                        .map(name -> name.startsWith(GATEWAYS) ? CORE : moduleOf(name))
+                        .toList();
     }
 
     @Override

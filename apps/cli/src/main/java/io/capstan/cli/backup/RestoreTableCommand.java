@@ -12,13 +12,17 @@ import io.capstan.backup.job.TableExtract;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.SqlPath;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.sql.TableTransfer;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.node.Protocols;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sql.layout.TemporaryDatabase;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sqlstore.NamedSqlTable;
 import io.capstan.sqlstore.change.SqlTableName;
 import java.sql.SQLException;
 import java.util.HexFormat;
@@ -83,28 +87,41 @@ final class RestoreTableCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (database.isEmpty())
-            database = SqlPath.parse(table).map(SqlPath::database).orElse("capstan");
+            database =
+                    SqlPath.parse(table)
+                            .map(SqlPath::database)
+                            .or(() -> StoredTableNames.databaseOf(table))
+                            .orElse("capstan");
         table = SqlPath.within(database, table);
         var selection = new TableSelection(List.of(KeyspaceNames.ofDatabase(database)));
         return from.withSource(
                 terminal,
                 selection,
                 source ->
-                        server.withClient(
-                                terminal,
-                                client -> {
-                                    SqlTableName name = SqlTableName.parse(newName.orElse(table));
-                                    try (var copy =
-                                            new TableTransfer(
-                                                    server, url, into.orElse(database), name)) {
-                                        copy.requireFreeName();
-                                        return restore(
-                                                client, source, extract(source, selection), copy);
-                                    } catch (SQLException e) {
-                                        throw new BackupException(
-                                                "cannot restore %s: %s", name, e.getMessage());
-                                    }
-                                }));
+                        server.withClient(terminal, client -> restore(client, source, selection)));
+    }
+
+    private int restore(
+            CapstanClient client, SourceOptions.Source source, TableSelection selection) {
+        // Only the backup knows what a stored table held. Other names are checked before that work.
+        Optional<TableExtract> early =
+                StoredTableNames.databaseOf(table).map(_ -> extract(source, selection));
+        SqlTableName name = SqlTableName.parse(newName.orElse(table));
+        try (var copy = new TableTransfer(server, url, into.orElse(database), name)) {
+            copy.requireFreeName();
+            return restore(client, source, early.orElseGet(() -> extract(source, selection)), copy);
+        } catch (SQLException e) {
+            throw new BackupException("cannot restore %s: %s", name, e.getMessage());
+        }
+    }
+
+    private SqlTableName resolveIn(SqlCatalog saved) {
+        if (StoredTableNames.databaseOf(table).isPresent())
+            table =
+                    SqlPath.within(
+                            database,
+                            TableResolver.sqlPath(table, NamedSqlTable.in(database, saved)));
+        return SqlTableName.parse(table);
     }
 
     private TableExtract extract(SourceOptions.Source source, TableSelection selection) {
@@ -120,7 +137,7 @@ final class RestoreTableCommand implements Callable<Integer> {
                 selection.select(saved, SavedTable::groupName, "backup " + backup.id()),
                 selection.names().getFirst(),
                 catalog ->
-                        SqlTableName.parse(table)
+                        resolveIn(catalog)
                                 .findIn(catalog)
                                 .orElseThrow(() ->
                                         new BackupException(

@@ -36,6 +36,8 @@ public record TableResolver(CapstanClient client) {
         INSPECT,
         /// Changes its policy or shards, or prints its rows. It must hold no other table.
         AS_A_WHOLE,
+        /// Sets a lasting rule for it. No other table may join it later either.
+        FROM_NOW_ON,
         /// Writes rows or drops it, which its front end would not know of. That needs the stored
         /// name.
         OVERWRITE
@@ -68,16 +70,39 @@ public record TableResolver(CapstanClient client) {
 
     /// The path of the one SQL table that a stored table holds; any other name as it is.
     public String sqlPath(String typed) {
+        return sqlPath(typed, sqlTables(StoredTableNames.databaseOf(typed).stream().toList()));
+    }
+
+    /// The same among these tables, such as those of a backup.
+    public static String sqlPath(String typed, List<NamedSqlTable> tables) {
         List<String> held =
-                StoredTableNames.databaseOf(typed)
-                        .flatMap(database ->
-                                catalog(database).map(its -> NamedSqlTable.in(database, its)))
-                        .orElse(List.of())
-                        .stream()
+                tables.stream()
                         .filter(table -> table.keyspace().equals(typed))
                         .map(NamedSqlTable::path)
                         .toList();
         return onlyOne(typed, held).orElse(typed);
+    }
+
+    /// For feeds and sinks, which read both kinds: the path of a SQL table, or the name of a stored
+    /// one. With a `database`, only SQL tables are meant, and SQL's own names stay as they are.
+    public String sourceOfChanges(String database, String typed) {
+        if (!database.isEmpty()) return sqlPath(typed);
+        if (!typed.contains(".") || SqlPath.parse(typed).isPresent()) return typed;
+        List<String> all = storedNames();
+        if (all.contains(typed)) return typed;
+        return ofGateway(typed, all)
+                .map(stored -> allowed(typed, stored, Use.AS_A_WHOLE))
+                .or(() ->
+                        NamedSqlTable.find(sqlTables(databasesFor(typed, all)), typed)
+                                .map(NamedSqlTable::path))
+                .orElse(typed);
+    }
+
+    private List<NamedSqlTable> sqlTables(List<String> databases) {
+        List<NamedSqlTable> tables = new ArrayList<>();
+        for (String database : databases)
+            catalog(database).ifPresent(its -> tables.addAll(NamedSqlTable.in(database, its)));
+        return tables;
     }
 
     /// Whether the stored table may have the rows of the table that grants name so.
@@ -157,8 +182,14 @@ public record TableResolver(CapstanClient client) {
     }
 
     private static String allowed(String typed, Stored stored, Use use) {
-        if (use == Use.INSPECT || (use == Use.AS_A_WHOLE && !stored.holdsOthers))
-            return stored.name;
+        boolean isAllowed =
+                switch (use) {
+                    case INSPECT -> true;
+                    case AS_A_WHOLE -> !stored.holdsOthers;
+                    case FROM_NOW_ON -> !stored.holdsOthers && !KeyspaceNames.isShared(stored.name);
+                    case OVERWRITE -> false;
+                };
+        if (isAllowed) return stored.name;
         throw CapstanException.refused(
                 ErrorCode.MALFORMED,
                 typed

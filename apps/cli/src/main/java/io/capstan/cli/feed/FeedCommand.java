@@ -3,6 +3,7 @@ package io.capstan.cli.feed;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.SqlPath;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -116,13 +117,24 @@ public final class FeedCommand implements Callable<Integer> {
     public Integer call() {
         if (cursor != null && (from != null || scan))
             throw server.usage("--cursor says where to start; omit --from and --scan");
-        if (database == null) database = SqlPath.parse(table).map(SqlPath::database).orElse(null);
-        if (database != null) table = SqlPath.within(database, table);
-        if (database != null && !prefix.isEmpty())
-            throw server.usage("a SQL table has no keys for --prefix; omit it");
+        takeName(table);
         FeedOptions options = options();
         Optional<HybridTime> end = Optional.ofNullable(until).map(text -> time("--until", text));
-        return server.withClient(terminal, client -> print(client, options, end));
+        return server.withClient(
+                terminal,
+                client -> {
+                    takeName(
+                            new TableResolver(client)
+                                    .sourceOfChanges(database == null ? "" : database, table));
+                    return print(client, options, end);
+                });
+    }
+
+    private void takeName(String name) {
+        if (database == null) database = SqlPath.parse(name).map(SqlPath::database).orElse(null);
+        table = database == null ? name : SqlPath.within(database, name);
+        if (database != null && !prefix.isEmpty())
+            throw server.usage("a SQL table has no keys for --prefix; omit it");
     }
 
     private FeedOptions options() {

@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -99,7 +99,7 @@ public final class SinkCommand implements Runnable {
         return server.withClient(
                 terminal,
                 client -> {
-                    options.resolveTables(new TableResolver(client));
+                    options.resolveTables(new TableResolver(client), database);
                     SinkDefinition definition = checked(server, wanted);
                     noteEarlierRows(sink.name);
                     new StandingJobs(client)
@@ -213,11 +213,13 @@ public final class SinkCommand implements Runnable {
                 sink,
                 "altered",
                 connection,
-                view -> {
+                (view, names) -> {
+                    options.resolveTables(names, view.definition().database());
                     SinkDefinition changed = options.appliedTo(view.definition());
                     if (changed.tables().size() > view.definition().tables().size())
                         noteEarlierRows(sink.name);
-                    return edited(changed, removed == null ? List.of() : removed, Map::remove);
+                    return edited(
+                            names, changed, removed == null ? List.of() : removed, Map::remove);
                 });
     }
 
@@ -238,8 +240,9 @@ public final class SinkCommand implements Runnable {
                 sink,
                 "resyncing",
                 Bytes.EMPTY,
-                view ->
+                (view, names) ->
                         edited(
+                                names,
                                 view.definition(),
                                 named == null ? stoppedTables(view) : named,
                                 (tables, table) -> tables.merge(table, 1L, Long::sum)));
@@ -258,10 +261,19 @@ public final class SinkCommand implements Runnable {
     }
 
     private static SinkDefinition edited(
-            SinkDefinition sink, List<String> named, BiConsumer<Map<String, Long>, String> edit) {
+            TableResolver names,
+            SinkDefinition sink,
+            List<String> named,
+            BiConsumer<Map<String, Long>, String> edit) {
         SortedMap<String, Long> tables = new TreeMap<>(sink.tables());
         for (String typed : named) {
-            String table = SqlPath.spelledAsIn(tables.keySet(), sink.database(), typed);
+            String table =
+                    tables.containsKey(typed)
+                            ? typed
+                            : SqlPath.spelledAsIn(
+                                    tables.keySet(),
+                                    sink.database(),
+                                    names.sourceOfChanges(sink.database(), typed));
             if (!tables.containsKey(table))
                 throw new IllegalArgumentException(
                         "the sink has no table "
@@ -278,7 +290,7 @@ public final class SinkCommand implements Runnable {
             OneSink sink,
             String done,
             Bytes connection,
-            Function<SinkView, SinkDefinition> edit) {
+            BiFunction<SinkView, TableResolver, SinkDefinition> edit) {
         return change(
                 server,
                 sink,
@@ -293,8 +305,8 @@ public final class SinkCommand implements Runnable {
                                                 () ->
                                                         edit.apply(
                                                                 SinkView.of(
-                                                                        jobs.client(),
-                                                                        sink.name)))),
+                                                                        jobs.client(), sink.name),
+                                                                new TableResolver(jobs.client())))),
                                 connection));
     }
 

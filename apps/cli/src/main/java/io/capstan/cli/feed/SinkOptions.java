@@ -7,6 +7,7 @@ import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.sink.SinkConnection;
+import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sqlstore.sink.SinkDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,6 +93,16 @@ final class SinkOptions {
             throw new IllegalArgumentException("a sink needs --to and at least one --table");
         String database =
                 givenDatabase.isEmpty() ? SqlPath.databaseAmong(tables).orElse("") : givenDatabase;
+        // The name of a key-value table must not come to mean a SQL table.
+        if (!database.equals(givenDatabase)
+                && !tables.stream()
+                        .allMatch(table ->
+                                table.startsWith(database + "/")
+                                        || StoredTableNames.databaseOf(table).isPresent()))
+            throw new IllegalArgumentException(
+                    "a sink has either key-value tables or SQL tables of one database; name each as "
+                            + database
+                            + "/SCHEMA/TABLE, or give --database");
         return appliedTo(
                 new SinkDefinition(
                         "",
@@ -166,7 +177,12 @@ final class SinkOptions {
         };
     }
 
-    void resolveTables(TableResolver resolver) {
-        tables = tables.stream().map(resolver::sqlPath).toList();
+    /// Unlike a feed, a sink never delivers the stored form of SQL rows.
+    void resolveTables(TableResolver resolver, String database) {
+        tables =
+                tables.stream()
+                        .map(table -> resolver.sourceOfChanges(database, table))
+                        .map(resolver::sqlPath)
+                        .toList();
     }
 }

@@ -58,7 +58,7 @@ public final class LimitCommand implements Runnable {
                         checked(
                                 server,
                                 new TableResolver(client)
-                                        .storedName(table, TableResolver.Use.AS_A_WHOLE),
+                                        .storedName(table, TableResolver.Use.FROM_NOW_ON),
                                 perSecond);
             RateLimit limit = checked(server, table, perSecond);
             return _ -> limit;

@@ -9,6 +9,7 @@ import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.security.TlsContext;
 import io.capstan.server.port.IoErrorText;
+import io.capstan.sql.layout.StoredTableNames;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -148,6 +149,12 @@ public final class SqlCommand implements Callable<Integer> {
     }
 
     private int check(SqlUrl target, OutputFormat format) {
+        for (String table : tables)
+            if (StoredTableNames.databaseOf(table).isPresent())
+                throw usage(
+                        "the SQL port does not know the stored table "
+                                + table
+                                + "; give DATABASE/SCHEMA/TABLE, as capstan table list shows it");
         boolean isOneDatabase = !tables.isEmpty() || (url != null && SqlUrl.namesDatabase(url));
         if (databases.isEmpty() && isOneDatabase)
             databases.add(SqlPath.databaseAmong(tables).orElse(target.database()));

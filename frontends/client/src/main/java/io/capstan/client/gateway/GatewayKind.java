@@ -3,7 +3,6 @@ package io.capstan.client.gateway;
 import io.capstan.core.Internal;
 import io.capstan.core.format.Feature;
 import io.capstan.core.gateway.GatewayProvider;
-import io.capstan.core.gateway.Gateways;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,7 +33,10 @@ public enum GatewayKind {
 
     /// The gateway that keeps this table, if any.
     public static Optional<GatewayDescription> keeping(String table, boolean keepsPrefixes) {
-        return Stream.of(values()).map(GatewayKind::description).filter(its -> keepsPrefixes && its.claims(table)).findFirst();
+        return Stream.of(values())
+                .map(GatewayKind::description)
+                .filter(its -> keepsPrefixes && its.claims(table))
+                .findFirst();
     }
 
     public GatewayDescription description() {

@@ -70,6 +70,13 @@ class SqlClientsIT {
     }
 
     @Nested
+    class TableNames extends TableNameCases {
+        TableNames() {
+            super(shared);
+        }
+    }
+
+    @Nested
     class Policies extends PolicyCases {
         Policies() {
             super(shared);

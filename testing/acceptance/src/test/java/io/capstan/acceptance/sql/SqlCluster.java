@@ -6,6 +6,8 @@ import io.capstan.acceptance.OtherPrograms;
 import io.capstan.cli.Capstan;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.local.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,7 +32,13 @@ final class SqlCluster implements AutoCloseable {
 
     SqlCluster(Path folder) {
         this.folder = folder;
-        nodes = LocalCluster.start(new LocalCluster.Plan(folder, 3, OptionalInt.of(0), false, 3));
+        nodes =
+                LocalCluster.start(
+                        new LocalCluster.Plan(folder, 3, OptionalInt.of(0), false, 3)
+                                .withSagaHosts(
+                                        ((ParseResult.Value<AllowedHosts>)
+                                                        AllowedHosts.parse("127.0.0.1:*"))
+                                                .value()));
     }
 
     String url() {
@@ -99,14 +107,19 @@ final class SqlCluster implements AutoCloseable {
 
     /// Runs a command of `capstan`, which must succeed, and returns all that it printed.
     String runCommand(String words) {
+        return runCommand(words, 0);
+    }
+
+    String runCommand(String words, int exitCode) {
+        String address =
+                words.startsWith("sql ")
+                        ? url()
+                        : "--server " + nodes.entries().getFirst().address();
         var printed = new StringWriter();
         var out = new PrintWriter(printed, true);
         int code =
-                Capstan.run(
-                        new Terminal(out, out, false),
-                        (words + " --server " + nodes.entries().getFirst().address())
-                                .split(" ", -1));
-        assertThat(code).as(printed.toString()).isZero();
+                Capstan.run(new Terminal(out, out, false), (words + " " + address).split(" ", -1));
+        assertThat(code).as(printed.toString()).isEqualTo(exitCode);
         return printed.toString();
     }
 }
