@@ -46,9 +46,10 @@ live_stages() {
     for name in $(basename -s .java testing/acceptance/src/test/java/io/capstan/acceptance/live/*IT.java); do
         echo "$(sed 's/IT$//; s/\(.\)\([A-Z]\)/\1-\2/g' <<<"$name" | tr '[:upper:]' '[:lower:]') live_tests live/$name"
     done
-    for name in $(basename -s .sh scripts/live/*.sh | grep -vxE 'cluster|pgbench|verdicts'); do
+    for name in $(basename -s .sh scripts/live/*.sh | grep -vxE 'cluster|pgbench|verdicts|verify-cards'); do
         echo "$name scripts/live/$name.sh"
     done
+    for name in $(scripts/live/verify-cards.sh --list); do echo "cards-$name scripts/live/verify-cards.sh $name"; done
 }
 
 live_tests() { thoroughly with_startup_cache named_tests "$1"; }
@@ -69,7 +70,6 @@ stages_named() { # NAME
     deep_stages | awk -v name="${1/#drawn-seeds/fresh}" '
         name == "" || $1 == name || $1 == "live-" name ||
         (name ~ /^(cards|fresh|mutants)$/ && index($1, name "-") == 1) || (name == "live" && $2 ~ /^(scripts\/)?live/)'
-    awk -v name="${1#live-}" '/^[a-z]/ && $1 == name { print $1, "live_tests", $2 }' scripts/check/stage-aliases.txt
 }
 
 # Sets passed_at, needs_seconds and last_end.
