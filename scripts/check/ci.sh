@@ -82,10 +82,10 @@ named_tests() { run_tests named "$1"; }
 packages() { sed -E 's|[^ ]+|io/capstan/&/**/*Test,io/capstan/&/**/*IT|g; s| |,|g' <<<"$1"; }
 except() { sed -E 's|[^ ]+|!io/capstan/&/**/*|g; s| |,|g' <<<"$1"; }
 
-# Runs those of the tests that the options in $selection admit. A module's failure does not stop the others.
+# Runs those of the tests that the options in $selection admit.
 run_tests() { # NAME PATTERNS MAVEN-OPTION...
     # shellcheck disable=SC2086
-    modules_at_once=1 counted maven -Pbuilt --fail-never -DtempDir="surefire-$1" -Dsurefire.reportNameSuffix="$1" \
+    modules_at_once=1 counted maven -Pbuilt -Dmaven.test.failure.ignore -DtempDir="surefire-$1" -Dsurefire.reportNameSuffix="$1" \
         -Dtest="$2" ${selection:-} "${@:3}" test
 }
 

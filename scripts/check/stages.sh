@@ -96,7 +96,6 @@ with_stages() { # COMMAND...
 # A stage that all others need. Sets build and jars.
 build_stage() { # NAME COMMAND...
     stage "$@"
-    total >/dev/null || finish
-    build=$(current_build)
+    grep -q 'BUILD SUCCESS' "$logs/$1.log" && build=$(current_build) || finish
     jars=$(<"$build/classpath")
 }

@@ -1,10 +1,14 @@
-package io.capstan.core.policy;
+package io.capstan.client.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.GuaranteeCard;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +21,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Checks that `docs/use/guarantees.md` matches the code.
+/// Checks that `docs/use/guarantees.md` matches the code, also for the tables of gateways.
 class GuaranteesPageTest {
     private static final Pattern CARD =
             Pattern.compile("```policy\\n(.*?)\\n```\\s+```card\\n(.*?)\\n```", Pattern.DOTALL);
