@@ -69,9 +69,9 @@
     <!-- The tests of a module end before the optimizing compiler has paid for itself. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.machineId=02:00:00:00:00:01
-      -XX:+UseSerialGC -Xms512m -Xmx1g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m ${test.jit}
-      -Dcapstan.ports=${capstan.ports}</test.jvm>
-    <capstan.ports>8400..9999</capstan.ports>
+      -XX:+UseSerialGC -Xms512m -Xmx2g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m ${test.jit}
+      -Dcapstan.ports=${test.ports}</test.jvm>
+    <test.ports>8400..9999</test.ports>
     <argLine/>
 
     <rocksdb.version>11.8.1</rocksdb.version>

@@ -34,6 +34,7 @@ lint_lane() {
     stage lint lint
     stage format format
     stage client client
+    stage architecture architecture_tests
     stage scenarios scenarios
     stage determinism determinism
 }
@@ -61,20 +62,24 @@ process_packages='client verify bench cli acceptance/node acceptance/process acc
 server_packages='backup saga server acceptance/backup'
 
 process_tests() {
-    with_startup_cache run_tests process "$(packages "$process_packages")" -Dcapstan.ports=8400..9999
+    with_startup_cache run_tests process "$(packages "$process_packages")" -Dtest.ports=8400..9999
 }
 
 server_tests() {
-    run_tests server "$(packages "$server_packages")" -Dcapstan.ports=10150..11050
+    run_tests server "$(packages "$server_packages")" -Dtest.ports=10150..11050
 }
 
 cluster_tests() {
-    run_tests cluster "$(packages acceptance),$(except "$process_packages $server_packages acceptance/live")" -Dcapstan.ports=11100..11950
+    local others="$process_packages $server_packages acceptance/architecture acceptance/live"
+    run_tests cluster "$(packages acceptance),$(except "$others")" -Dtest.ports=11100..11950
 }
 
 pure_tests() {
     run_tests pure "$(packages '*'),$(except "$process_packages $server_packages acceptance")"
 }
+
+# They hold all classes in memory, so they get a JVM of their own.
+architecture_tests() { run_tests architecture "$(packages acceptance/architecture)"; }
 
 named_tests() { run_tests named "$1"; }
 

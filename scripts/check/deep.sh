@@ -25,6 +25,7 @@ deep_stages() {
 package scripts/check-package.sh
 api named_tests ReleasedApiTest
 client client
+architecture architecture_tests
 races scripts/check-races.sh
 survival scripts/survive.sh 100000
 process-tests thoroughly process_tests

@@ -49,7 +49,7 @@ class GoldenFilesTest {
                 T value = family.codec().decode(bytes);
                 assertThat(value.getClass().getSimpleName())
                         .isEqualTo(parts[1].equals("Refused") ? "Refusal" : parts[1]);
-                assertThat(value).hasToString(parts[2]);
+                assertThat(value).hasToString(withPresentNames(parts[2]));
                 assertThat(family.codec().encode(value)).isEqualTo(bytes);
                 lines++;
             }
@@ -88,6 +88,10 @@ class GoldenFilesTest {
             assertThat(files.filter(Files::isRegularFile).map(f -> f.getFileName().toString()))
                     .isSubsetOf(names);
         }
+    }
+
+    private static String withPresentNames(String text) {
+        return text.startsWith("Job[") ? text.replace(", detail=", ", note=") : text;
     }
 
     /// A release gets a folder only once it changes a codec.

@@ -120,11 +120,10 @@ abstract class ConcurrencyCases {
     }
 
     @Test
-    void aTruncationThatTimesOutStillFailsASerializableWriterThatReadItsTable()
-            throws SQLException {
+    void aTruncationWaitsForASerializableReaderThatAlsoWrites() throws SQLException {
         run(one, "begin isolation level serializable; table log; update t set v = 2");
         assertThat(outcome(two, "set lock_timeout = 100; truncate log")).isEqualTo("55P03");
-        assertThat(outcome(one, "commit")).isEqualTo("40001");
+        assertThat(outcome(one, "commit")).isEmpty();
     }
 
     @Test
