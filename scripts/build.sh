@@ -8,7 +8,7 @@
 state=$root/.capstan
 builds_kept=3
 
-# JVM options that save processor time; docs/internals/decisions/0020-time-of-the-check.md has the measurements.
+# JVM options that save processor time; docs/internals/decisions/0020-time-of-the-check.md has the reasons.
 serial_heap='-XX:+UseSerialGC -Xms768m -XX:MetaspaceSize=256m' # below that size, loading classes causes no full collection
 if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then
     serial_heap+=' -XX:+UseTransparentHugePages'

@@ -1,6 +1,6 @@
 # Sourced by check: the stages of ./check ci.
 #
-# A lane is a list of stages that run one after another. Lanes that only compute have the lowest priority: they use the
+# A lane is a list of stages that run one after another. Lanes that only compute have a low priority: they use the
 # time in which the tests with real clocks wait, and do not make those miss their deadlines.
 
 . scripts/startup.sh
@@ -25,12 +25,12 @@ server_lane() { stage server-tests server_tests; }
 cluster_lane() { stage cluster-tests cluster_tests; }
 
 pure_lane() {
-    lower_priority
+    lower_priority 15
     stage pure-tests pure_tests
 }
 
 lint_lane() {
-    lower_priority
+    lower_priority 15
     stage lint lint
     stage format format
     stage client client
@@ -39,6 +39,7 @@ lint_lane() {
     stage determinism determinism
 }
 
+# It can use all cores, so it should end last.
 seeds_lane() {
     lower_priority
     stage seeds long_simulation sim campaigns

@@ -63,8 +63,8 @@ together() {
 }
 
 # From now on, this shell and what it starts use a processor only when others do not need it.
-lower_priority() {
-    renice -n 19 -p "$(exec sh -c 'echo "$PPID"')" >/dev/null || true # bash 3.2 knows no BASHPID
+lower_priority() { # [NICENESS]
+    renice -n "${1:-19}" -p "$(exec sh -c 'echo "$PPID"')" >/dev/null || true # bash 3.2 knows no BASHPID
 }
 
 # Prints the sum of all stages so far; fails if one of them failed.
