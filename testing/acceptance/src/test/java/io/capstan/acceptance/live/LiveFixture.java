@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -79,10 +80,15 @@ abstract class LiveFixture {
     /// Starts a new cluster of the first nodes. Those that start later join it, with the same
     /// options.
     final void found(int founders, String... options) {
-        String[] all =
-                Stream.concat(Stream.of("--join", cluster.addresses(founders)), Stream.of(options))
-                        .toArray(String[]::new);
-        cluster.nodes().forEach(node -> node.keepOptions(all));
+        found(founders, _ -> Stream.of(options));
+    }
+
+    final void found(int founders, Function<ClusterNode, Stream<String>> options) {
+        String join = cluster.addresses(founders);
+        for (ClusterNode node : cluster.nodes())
+            node.keepOptions(
+                    Stream.concat(Stream.of("--join", join), options.apply(node))
+                            .toArray(String[]::new));
         start(cluster.nodes().subList(0, founders).toArray(ClusterNode[]::new));
         awaitLeaders();
     }
