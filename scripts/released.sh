@@ -1,16 +1,6 @@
 # Sourced, after cluster.sh, by scripts that run programs of earlier releases: builds them from this
 # repository's history, once, below .capstan/releases.
 
-# The first release; what it stored and what it speaks works with every later one.
-first_release=c1a7df7
-# The release that brought transactions, SQL and backups.
-second_release=ec40080
-
-# The release that brought the gateways, at cluster version 13.
-third_release=2f89bec3
-# Release 0.4, at cluster version 14.
-fourth_release=46a478436
-
 # Prints the `capstan` command of a release; fails where the history does not reach back to it.
 # RELEASE_<COMMIT> may name a checkout that is built already.
 released_capstan() { # COMMIT

@@ -173,17 +173,6 @@ start_node() {
     await_node "$1"
 }
 
-# The node must end by itself, with these words, before it is ready.
-must_not_start() { # NAME FOLDER PORT WORDS
-    local status=0 output=$work/$1.refused
-    timeout 60 "$capstan" start --name "$1" --data "$2" --listen "127.0.0.1:$3" --join "$servers" \
-        >"$output" 2>&1 || status=$?
-    [ "$status" -eq 1 ] || fail "$1 ended with $status: $(tail -n 3 "$output")"
-    ! grep -q '^ready ' "$output" || fail "$1 was ready"
-    grep -q "$4" "$output" || fail "$1 does not say '$4': $(tail -n 3 "$output")"
-    said "refused: $(grep "$4" "$output" | tail -n 1)"
-}
-
 # Kills these nodes at once, and waits until they have released their folders and ports.
 kill_node() { # N...
     local n

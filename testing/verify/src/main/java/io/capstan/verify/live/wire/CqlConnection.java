@@ -12,12 +12,13 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /// The part of Cassandra's native protocol 4 that runs one statement at a time. It shares no code
 /// with the gateway that it tests.
-final class CqlConnection implements AutoCloseable {
+public final class CqlConnection implements AutoCloseable {
     private static final byte VERSION = 4;
     private static final byte ERROR = 0;
     private static final byte STARTUP = 1;
@@ -48,7 +49,7 @@ final class CqlConnection implements AutoCloseable {
 
     private final Socket socket = new Socket(Proxy.NO_PROXY);
 
-    CqlConnection(Address node, Duration timeout) {
+    public CqlConnection(Address node, Duration timeout) {
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout((int) timeout.toMillis());
@@ -72,6 +73,11 @@ final class CqlConnection implements AutoCloseable {
     /// The first value of the result, whose columns must have plain types; empty if it is null or
     /// missing.
     Optional<byte[]> query(String statement, String level) {
+        return firstColumn(statement, level).stream().findFirst().flatMap(value -> value);
+    }
+
+    /// The first value of each row.
+    public List<Optional<byte[]>> firstColumn(String statement, String level) {
         byte[] text = statement.getBytes(StandardCharsets.UTF_8);
         ByteBuffer body =
                 ByteBuffer.allocate(Integer.BYTES + text.length + Short.BYTES + 1)
@@ -80,22 +86,33 @@ final class CqlConnection implements AutoCloseable {
                         .putShort((short) LEVELS.indexOf(level));
         try {
             DataInputStream result = exchange(QUERY, body.array());
-            if (result.readInt() != ROWS) return Optional.empty();
-            skipColumns(result);
-            int length = result.readInt() == 0 ? -1 : result.readInt();
-            return length < 0 ? Optional.empty() : Optional.of(result.readNBytes(length));
+            if (result.readInt() != ROWS) return List.of();
+            int columns = skipColumns(result);
+            List<Optional<byte[]>> values = new ArrayList<>();
+            for (int rows = result.readInt(); rows > 0; rows--) {
+                values.add(readValue(result));
+                for (int i = 1; i < columns; i++) readValue(result);
+            }
+            return values;
         } catch (IOException e) {
             throw WireFailure.of(e);
         }
     }
 
-    private static void skipColumns(DataInputStream result) throws IOException {
+    private static Optional<byte[]> readValue(DataInputStream result) throws IOException {
+        int length = result.readInt();
+        return length < 0 ? Optional.empty() : Optional.of(result.readNBytes(length));
+    }
+
+    /// Returns their number.
+    private static int skipColumns(DataInputStream result) throws IOException {
         boolean oneTable = (result.readInt() & ONE_TABLE) != 0;
         int columns = result.readInt();
         for (int i = 0; i < columns; i++) {
             skipTexts(result, oneTable && i > 0 ? 1 : 3); // keyspace, table, column
             result.skipNBytes(Short.BYTES);
         }
+        return columns;
     }
 
     private static void skipTexts(DataInputStream in, int count) throws IOException {
