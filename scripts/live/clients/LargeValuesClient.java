@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
 
-/// The sessions of sql-large-values.sh. Each replaces the value of its row, as text or as bytes, and reads its neighbour's.
+/// The sessions of SqlLargeValuesIT. Each replaces the value of its row, as text or as bytes, and reads its neighbour's.
 public class LargeValuesClient {
     private static final int BYTES = 30_000_000;
     private static final int MAX_ATTEMPTS = 60;
