@@ -1,14 +1,13 @@
 package io.capstan.core.compat;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The text in which a [TablePolicy] holds its protocol: the name, the letters of the [Trait]s, and
+/// The text in which a `TablePolicy` holds its protocol: the name, the letters of the [Trait]s, and
 /// the protocol's own options.
 ///
 /// | text | |

@@ -1,6 +1,5 @@
 package io.capstan.core.compat;
 
-import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
@@ -16,9 +15,9 @@ import io.capstan.core.wire.WireWriter;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Encodes the value of a row `table/<name>`. Older clients read it too, so commit wait has [a row
-/// of its own][CatalogKeys#commitWait]. They ignore what follows the policy: one byte with the
-/// marks of a [StoredPolicy], if it has any, and then the traits and options of its protocol.
+/// Encodes the value of a row `table/<name>`. Older clients read it too, so commit wait has a row
+/// of its own. They ignore what follows the policy: one byte with the marks of a [StoredPolicy], if
+/// it has any, and then the traits and options of its protocol.
 public enum TableEntryCodec implements Codec<TableEntry> {
     INSTANCE;
 

@@ -2,7 +2,6 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
-import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.catalog.Catalog;
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
 ///
 /// A lease saves repeated work, and is no lock. Work goes on unless a row forbids it, so it needs
 /// neither the system group nor cluster version 14, and must be safe to run twice at once. A
-/// [StandingJob] is not, so each of its runs first proves its lease and fences the earlier runs.
+/// `StandingJob` is not, so each of its runs first proves its lease and fences the earlier runs.
 public final class JobLeases {
     /// Progress is stored, and a lease changes hands, no more often.
     private static final long WRITE_INTERVAL_MILLIS = 1_000;

@@ -12,7 +12,6 @@ import io.capstan.core.request.Refusal;
 import io.capstan.node.control.JobLeases;
 import io.capstan.node.control.StandingLease;
 import io.capstan.node.control.job.LeasedKind;
-import io.capstan.serving.cluster.BackgroundJob;
 import io.capstan.serving.cluster.BackgroundJobs;
 import io.capstan.serving.cluster.JobLoop;
 import java.time.Duration;
@@ -22,7 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Requests a [BackgroundJob] for each standing job whose lease this node has. It looks only at the
+/// Requests a `BackgroundJob` for each standing job whose lease this node has. It looks only at the
 /// node's copy of the catalog, so without jobs it makes no request.
 ///
 /// Invariant: at one node, two runs of a job's name never overlap.

@@ -1,7 +1,6 @@
 package io.capstan.sql.schema;
 
 import io.capstan.sql.relation.Bindings;
-import io.capstan.sql.schema.compat.EarlierRules;
 import java.util.List;
 
 /// A list of words that the catalog keeps about a table or index, outside its definition.
@@ -30,7 +29,7 @@ public enum ObjectProperty {
     /// The [Bindings] of a routine's defaults or a policy's WITH CHECK.
     INPUT_BINDINGS(56),
 
-    /// `on` or `off` for the [EarlierRules] of an object, or of the database under the oid 0.
+    /// `on` or `off` for the `EarlierRules` of an object, or of the database under the oid 0.
     EARLIER_RULES(57),
 
     /// The [AccessGain]s of one commit. An object can have several such entries.

@@ -1,6 +1,5 @@
 package io.capstan.sql.binder;
 
-import io.capstan.sql.binder.compat.LogPositions;
 import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.UserRoutine;
@@ -21,7 +20,7 @@ import java.util.function.Supplier;
 /// depends on these types, and its text changes at these places when they or their labels are
 /// renamed.
 public final class TypeUses {
-    /// Whether the statement reads text that stands for `pg_lsn`; see [LogPositions].
+    /// Whether the statement reads text that stands for `pg_lsn`; see `LogPositions`.
     public boolean readsLogPositions;
 
     /// A type's name at a position of the text.

@@ -1,6 +1,5 @@
 package io.capstan.sql.function;
 
-import io.capstan.sql.function.compat.LaterBuiltIns;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param definition takes one argument for each parameter; a variadic one takes an array
 /// @param defaults the SQL of the defaults of the last parameters
 /// @param outputPositions the parameters of a procedure that give its result
-/// @param hidesLaterBuiltIns whether it may be older than the [LaterBuiltIns] of its name
+/// @param hidesLaterBuiltIns whether it may be older than the `LaterBuiltIns` of its name
 public record UserRoutine(
         Identity identity,
         FunctionDefinition definition,
