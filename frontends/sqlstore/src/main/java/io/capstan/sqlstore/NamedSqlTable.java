@@ -38,7 +38,7 @@ public record NamedSqlTable(String database, String schema, TableDefinition defi
                                 .collect(Collectors.joining(", ")));
     }
 
-    private boolean isNamed(String typed) {
+    public boolean isNamed(String typed) {
         return typed.equals(path())
                 || typed.equals(
                         Identifiers.quote(schema) + "." + Identifiers.quote(definition.name()))

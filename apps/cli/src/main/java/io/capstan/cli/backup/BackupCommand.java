@@ -103,11 +103,11 @@ public final class BackupCommand {
 
     /// Restoring its whole database instead would change other tables.
     static void refuseOneSqlTable(ServerOptions server, String typed) {
-        Optional<SqlPath> path = SqlPath.parse(typed);
-        if (path.isPresent())
+        Optional<String> database = SqlPath.databaseOf(typed);
+        if (database.isPresent())
             throw server.usage(
                     "this command restores a whole database, "
-                            + KeyspaceNames.ofDatabase(path.get().database())
+                            + KeyspaceNames.ofDatabase(database.get())
                             + "; for one table, use capstan backup restore-table --table "
                             + typed);
     }

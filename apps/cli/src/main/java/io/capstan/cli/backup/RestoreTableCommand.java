@@ -86,12 +86,7 @@ final class RestoreTableCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (database.isEmpty())
-            database =
-                    SqlPath.parse(table)
-                            .map(SqlPath::database)
-                            .or(() -> StoredTableNames.databaseOf(table))
-                            .orElse("capstan");
+        if (database.isEmpty()) database = SqlPath.databaseOf(table).orElse("capstan");
         table = SqlPath.within(database, table);
         var selection = new TableSelection(List.of(KeyspaceNames.ofDatabase(database)));
         return from.withSource(

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.ToIntBiFunction;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -34,6 +35,12 @@ import picocli.CommandLine.Spec;
 
 /// Which cluster a command speaks to, for how long, and how its failures end the command.
 public final class ServerOptions {
+    /// The nodes of a demo on its default ports.
+    public static final List<Address> DEMO =
+            IntStream.range(0, 3)
+                    .mapToObj(i -> new Address("127.0.0.1", LocalPorts.NATIVE + i))
+                    .toList();
+
     private static final Duration SHORTEST = Duration.ofMillis(1);
     private static final Duration LONGEST = Duration.ofHours(1);
 
@@ -125,11 +132,7 @@ public final class ServerOptions {
     }
 
     public List<Address> addresses() {
-        if (server.isEmpty())
-            return List.of(
-                    new Address("127.0.0.1", LocalPorts.NATIVE),
-                    new Address("127.0.0.1", LocalPorts.NATIVE + 1),
-                    new Address("127.0.0.1", LocalPorts.NATIVE + 2));
+        if (server.isEmpty()) return DEMO;
         try {
             return Address.parseAll(server);
         } catch (IllegalArgumentException e) {

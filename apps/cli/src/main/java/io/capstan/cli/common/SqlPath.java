@@ -1,5 +1,6 @@
 package io.capstan.cli.common;
 
+import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sqlstore.change.SqlTableName;
 import java.util.Collection;
 import java.util.List;
@@ -17,6 +18,11 @@ public record SqlPath(String database, SqlTableName name) {
                                 part.replace("%2F", "/").replace("%2A", "*").replace("%25", "%"))
                         .toList();
         return Optional.of(new SqlPath(parts.get(0), new SqlTableName(parts.get(1), parts.get(2))));
+    }
+
+    /// The database of a path, or of a stored table that holds only some SQL tables.
+    public static Optional<String> databaseOf(String typed) {
+        return parse(typed).map(SqlPath::database).or(() -> StoredTableNames.databaseOf(typed));
     }
 
     /// The database of the first path among the names.

@@ -3,6 +3,9 @@ package io.capstan.cli.common;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Privilege;
+import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
@@ -75,12 +78,74 @@ public record TableResolver(CapstanClient client) {
 
     /// The same among these tables, such as those of a backup.
     public static String sqlPath(String typed, List<NamedSqlTable> tables) {
-        List<String> held =
-                tables.stream()
-                        .filter(table -> table.keyspace().equals(typed))
-                        .map(NamedSqlTable::path)
-                        .toList();
-        return onlyOne(typed, held).orElse(typed);
+        return onlyOne(typed, pathsIn(typed, tables)).orElse(typed);
+    }
+
+    private static List<String> pathsIn(String stored, List<NamedSqlTable> tables) {
+        return tables.stream()
+                .filter(table -> table.keyspace().equals(stored))
+                .map(NamedSqlTable::path)
+                .toList();
+    }
+
+    /// The paths of all SQL tables in a stored table, which may be named as `status` lists it.
+    /// `sql.NAME` is the whole database. Any other name stays as it is.
+    public List<String> sqlPaths(String typed) {
+        if (!isStoredNameOfSql(typed)) return List.of(typed);
+        String stored = storedName(typed, Use.INSPECT);
+        List<NamedSqlTable> tables = sqlTables(KeyspaceNames.databaseOf(stored).stream().toList());
+        List<String> paths =
+                KeyspaceNames.suffix(stored).isEmpty()
+                        ? tables.stream().map(NamedSqlTable::path).toList()
+                        : pathsIn(stored, tables);
+        return paths.isEmpty() ? List.of(typed) : paths;
+    }
+
+    /// Whether it looks like the name of one of SQL's stored tables, or like a list of paths.
+    public static boolean isStoredNameOfSql(String typed) {
+        return StoredTableNames.databaseOf(typed).isPresent()
+                || typed.matches("sql\\.[\\w-]+|[\\w-]+/[^/]+/[^/]+,[\\w-]+/.+");
+    }
+
+    /// The name under which grants know the table. A grant can precede its table, so every name that
+    /// can be granted stays as it is.
+    public String grantedName(String typed) {
+        if (typed.isEmpty() || Grant.on(Privilege.READ, typed).problem().isEmpty()) return typed;
+        Optional<String> database = KeyspaceNames.databaseOf(typed);
+        if (database.map(KeyspaceNames::ofDatabase).equals(Optional.of(typed)))
+            throw CapstanException.refused(
+                    ErrorCode.MALFORMED,
+                    "%s stands for several tables; name one as %2$s/SCHEMA/TABLE, or all as %2$s/*"
+                            .formatted(typed, database.orElseThrow()));
+        return onlyOne(typed, pathsOf(typed))
+                .or(() -> onlyOne(typed, sqlPaths(typed)))
+                .orElse(typed);
+    }
+
+    /// The paths of the SQL tables that have this name, however short it is.
+    public List<String> pathsOf(String typed) {
+        return sqlTables(databasesFor(typed, storedNames())).stream()
+                .filter(table -> table.isNamed(typed))
+                .map(NamedSqlTable::path)
+                .toList();
+    }
+
+    /// Whether SQL has a table, view or sequence there.
+    public boolean exists(SqlPath path) {
+        return catalog(path.database())
+                .flatMap(its ->
+                        its.schema(path.name().schema())
+                                .flatMap(schema -> its.relation(schema.oid(), path.name().table())))
+                .isPresent();
+    }
+
+    /// The name that a rate limit takes. One that covers a stored table stays as it is: that of a CQL
+    /// table also covers its indexes, and outlasts a `TRUNCATE`.
+    public String limitedName(String typed) {
+        var limit = new RateLimit(typed, "", 0);
+        return !typed.matches(".*[./].*") || storedNames().stream().anyMatch(limit::covers)
+                ? typed
+                : storedName(typed, Use.FROM_NOW_ON);
     }
 
     /// For feeds and sinks, which read both kinds: the path of a SQL table, or the name of a stored

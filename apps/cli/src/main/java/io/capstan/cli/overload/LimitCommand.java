@@ -12,7 +12,6 @@ import io.capstan.core.catalog.RateLimit;
 import io.capstan.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,21 +50,17 @@ public final class LimitCommand implements Runnable {
                 description = "A user (default: all together).")
         private String user = "";
 
-        /// A limit can name a table that is gone, or a part of a name, so only a path is resolved.
-        Function<CapstanClient, RateLimit> limit(ServerOptions server, long perSecond) {
-            if (table.contains("/"))
-                return client ->
-                        checked(
-                                server,
-                                new TableResolver(client)
-                                        .storedName(table, TableResolver.Use.FROM_NOW_ON),
-                                perSecond);
-            RateLimit limit = checked(server, table, perSecond);
-            return _ -> limit;
+        /// A wrong usage shows without a cluster, unless the name may be another one of a table.
+        void check(ServerOptions server, long perSecond) {
+            var _ = limit(server, table.matches(".*[./].*") ? "any" : table, perSecond);
         }
 
-        private RateLimit checked(ServerOptions server, String stored, long perSecond) {
-            RateLimit limit = new RateLimit(stored, user, perSecond);
+        RateLimit resolved(ServerOptions server, CapstanClient client, long perSecond) {
+            return limit(server, new TableResolver(client).limitedName(table), perSecond);
+        }
+
+        private RateLimit limit(ServerOptions server, String name, long perSecond) {
+            RateLimit limit = new RateLimit(name, user, perSecond);
             Optional<String> problem = limit.problem();
             if (problem.isPresent()) throw server.usage(problem.get());
             return limit;
@@ -89,12 +84,12 @@ public final class LimitCommand implements Runnable {
             @Parameters(paramLabel = "RATE", description = "Requests per second.") long rate) {
         if (rate < 1)
             throw server.usage("the rate is at least 1; capstan limit remove ends a limit");
-        var wanted = subject.limit(server, rate);
+        subject.check(server, rate);
         return server.withClient(
                 terminal,
                 FIND_OUT,
                 client -> {
-                    RateLimit limit = wanted.apply(client);
+                    RateLimit limit = subject.resolved(server, client, rate);
                     new ClusterJobs(client).set(limit);
                     terminal.out()
                             .println(
@@ -108,11 +103,16 @@ public final class LimitCommand implements Runnable {
 
     @Command(name = "remove", description = "Removes a limit.", mixinStandardHelpOptions = true)
     int remove(@Mixin ServerOptions server, @Mixin Subject subject) {
-        var wanted = subject.limit(server, 0);
+        subject.check(server, 0);
         return server.withCatalog(
                 terminal,
                 (client, catalog) -> {
-                    RateLimit none = wanted.apply(client);
+                    // A limit outlasts its table, whose name may now be that of a SQL table.
+                    var typed = new RateLimit(subject.table, subject.user, 0);
+                    RateLimit none =
+                            limits(catalog).stream().anyMatch(typed::hasSubjectOf)
+                                    ? typed
+                                    : subject.resolved(server, client, 0);
                     if (limits(catalog).stream().noneMatch(each -> each.hasSubjectOf(none))) {
                         terminal.err()
                                 .println(

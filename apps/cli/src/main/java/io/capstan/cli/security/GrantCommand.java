@@ -2,6 +2,7 @@ package io.capstan.cli.security;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.SqlPath;
 import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
@@ -15,6 +16,7 @@ import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.sql.access.GrantsByName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -92,29 +94,48 @@ public final class GrantCommand implements Callable<Integer> {
                 terminal,
                 RoleSubcommands.FIND_OUT,
                 client -> {
-                    tables = new TableResolver(client).sqlPath(tables);
-                    if (tables.matches("[^/*]+")
-                            && client.tables().stream()
-                                    .noneMatch(table -> TableResolver.holds(table.name(), tables)))
-                        terminal.err().println(noteOfAbsence());
+                    tables = new TableResolver(client).grantedName(tables);
                     if (grants
                             && tables.matches("[^*]+")
                             && !tables.equals(Grant.MONITORING.tables()))
                         terminal.err().println("note: " + GrantsByName.consequence(tables));
                     client.changeRoles(changes());
                     printResult(client);
+                    noteOfAbsence(client).ifPresent(note -> terminal.err().println("note: " + note));
                     if (!grants) UnreachedNodes.warn(terminal, server);
                     return ExitCode.OK;
                 });
     }
 
-    private String noteOfAbsence() {
-        if (tables.startsWith(TableDefinition.PREFIX) || tables.startsWith(Storage.PREFIX))
-            return "note: there is no table " + tables + " at present";
-        return "note: no key-value table is named "
-                + tables
-                + " at present; a SQL table is named like capstan/public/"
-                + tables;
+    /// Nobody should believe that a name means a table if it does not.
+    private Optional<String> noteOfAbsence(CapstanClient client) {
+        if (!tables.matches("[^*]+")) return Optional.empty();
+        var resolver = new TableResolver(client);
+        var absent = Optional.of("there is no table " + tables + " at present");
+        try {
+            Optional<SqlPath> path = SqlPath.parse(tables);
+            if (path.isPresent()) return absent.filter(_ -> !resolver.exists(path.get()));
+            if (tables.matches("cql(\\.\\w+){2}\\.i?\\p{XDigit}{8}"))
+                return Optional.of(
+                        tables + " is a stored table; CQL goes by grants on cql.KEYSPACE.TABLE");
+            if (client.tables().stream().anyMatch(each -> TableResolver.holds(each.name(), tables)))
+                return Optional.empty();
+            if (tables.startsWith(TableDefinition.PREFIX) || tables.startsWith(Storage.PREFIX))
+                return absent;
+            return Optional.of(
+                    "no key-value table is named "
+                            + tables
+                            + " at present; "
+                            + hintAtSql(resolver.pathsOf(tables)));
+        } catch (CapstanException failure) {
+            return Optional.of("cannot tell whether " + tables + " exists: " + failure.getMessage());
+        }
+    }
+
+    private String hintAtSql(List<String> paths) {
+        return paths.isEmpty()
+                ? "a SQL table is named like capstan/public/orders"
+                : "nothing has changed for SQL's table, which is named " + String.join(" or ", paths);
     }
 
     private void printResult(CapstanClient client) {

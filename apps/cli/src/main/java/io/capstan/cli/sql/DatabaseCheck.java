@@ -9,7 +9,9 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
@@ -32,19 +34,26 @@ final class DatabaseCheck {
         this.format = format;
     }
 
-    /// Without names, it checks all databases and all tables. Returns the exit code.
+    /// Without names, it checks all databases and all tables. A path has its own database; any other
+    /// name of a table counts in each of `databases`. Returns the exit code.
     int run(List<String> databases, List<String> tables) throws SQLException {
-
-        for (String database : databases.isEmpty() ? allDatabases() : databases)
-            check(database, statementFor(database, tables));
+        Map<String, List<String>> wanted = new LinkedHashMap<>();
+        if (tables.isEmpty())
+            for (String database : databases.isEmpty() ? allDatabases() : databases)
+                wanted.put(database, List.of());
+        for (String table : tables)
+            for (String database :
+                    SqlPath.parse(table).map(path -> List.of(path.database())).orElse(databases))
+                wanted.computeIfAbsent(database, _ -> new ArrayList<>())
+                        .add(SqlPath.within(database, table));
+        for (var each : wanted.entrySet()) check(each.getKey(), statementFor(each.getValue()));
         if (!format.isForPeople() && !columns.isEmpty())
             format.print(new ResultTable(columns, problems), terminal.out());
         if (!problems.isEmpty()) return ExitCode.FAILED;
         return isIncomplete ? ExitCode.UNKNOWN : ExitCode.OK;
     }
 
-    private static String statementFor(String database, List<String> tables) {
-        List<String> names = tables.stream().map(table -> SqlPath.within(database, table)).toList();
+    private static String statementFor(List<String> names) {
         return "CHECK (VERBOSE) "
                 + (names.isEmpty() ? "DATABASE" : "TABLE " + String.join(", ", names));
     }

@@ -4,12 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.LoginOptions;
+import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.SqlPath;
+import io.capstan.cli.common.TableResolver;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Address;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClientBuilder;
 import io.capstan.client.net.security.TlsContext;
 import io.capstan.server.port.IoErrorText;
-import io.capstan.sql.layout.StoredTableNames;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -98,7 +103,7 @@ public final class SqlCommand implements Callable<Integer> {
     @Option(
             names = "--table",
             paramLabel = "NAME",
-            description = "With check: only this table, written as in SQL. May be repeated.")
+            description = "With check: only this table, by any of its names. May be repeated.")
     private List<String> tables = new ArrayList<>();
 
     @Mixin private LoginOptions login = new LoginOptions();
@@ -123,6 +128,8 @@ public final class SqlCommand implements Callable<Integer> {
         url = urls.isEmpty() ? null : urls.getFirst();
         if (checks && (file != null || !commands.isEmpty()))
             throw usage("check takes neither -c nor -f");
+        if (url != null && server != null && tables.isEmpty())
+            throw usage("give either a URL or --server");
         if (!checks && !(databases.isEmpty() && tables.isEmpty()))
             throw usage("--database and --table belong to check; name a database in the URL");
         SqlUrl target = target();
@@ -149,21 +156,36 @@ public final class SqlCommand implements Callable<Integer> {
     }
 
     private int check(SqlUrl target, OutputFormat format) {
-        for (String table : tables)
-            if (StoredTableNames.databaseOf(table).isPresent())
-                throw usage(
-                        "the SQL port does not know the stored table "
-                                + table
-                                + "; give DATABASE/SCHEMA/TABLE, as capstan table list shows it");
         boolean isOneDatabase = !tables.isEmpty() || (url != null && SqlUrl.namesDatabase(url));
         if (databases.isEmpty() && isOneDatabase)
             databases.add(SqlPath.databaseAmong(tables).orElse(target.database()));
+        Properties properties = loginProperties(target);
         try {
-            return new DatabaseCheck(target, loginProperties(target), terminal, format)
-                    .run(databases, tables);
+            return new DatabaseCheck(target, properties, terminal, format)
+                    .run(databases, tables.stream().flatMap(this::namesInSql).toList());
         } catch (SQLException e) {
             var _ = failed(cannotConnect(target, e));
-            return ExitCode.UNKNOWN;
+        } catch (CapstanException e) {
+            var _ = failed("cannot look up the stored table: " + e.getMessage());
+        }
+        return ExitCode.UNKNOWN;
+    }
+
+    /// The SQL port knows no stored tables, and a URL does not tell where the native one is.
+    private Stream<String> namesInSql(String table) {
+        if (!TableResolver.isStoredNameOfSql(table)) return Stream.of(table);
+        if (url != null && server == null) {
+            if (table.matches("sql\\.\\w+")) return Stream.of(table);
+            throw usage("the SQL port does not know the stored table " + table + "; add --server");
+        }
+        ClientBuilder builder = CapstanClient.builder().contacts(nodes());
+        login.credentials().ifPresent(builder::credentials);
+        try (CapstanClient client = builder.build()) {
+            var resolver = new TableResolver(client);
+            // In SQL, sql.shop is a table of the schema sql.
+            return resolver.pathsOf(table).isEmpty()
+                    ? resolver.sqlPaths(table).stream()
+                    : Stream.of(table);
         }
     }
 
@@ -200,13 +222,17 @@ public final class SqlCommand implements Callable<Integer> {
     }
 
     private SqlUrl target() {
-        if (url != null && server != null) throw usage("give either a URL or --server");
         try {
-            if (url != null) return SqlUrl.parse(url);
-            String nodes = server != null ? server : System.getenv("CAPSTAN_SERVER");
-            return nodes == null || nodes.isBlank()
-                    ? SqlUrl.DEMO
-                    : SqlUrl.ofNodes(Address.parseAll(nodes));
+            return url != null ? SqlUrl.parse(url) : SqlUrl.ofNodes(nodes());
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private List<Address> nodes() {
+        String nodes = server != null ? server : System.getenv("CAPSTAN_SERVER");
+        try {
+            return nodes == null || nodes.isBlank() ? ServerOptions.DEMO : Address.parseAll(nodes);
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
         }

@@ -11,7 +11,6 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Where the shell connects.
@@ -23,12 +22,6 @@ public record SqlUrl(String user, String hosts, String database, String query) {
     private static final Pattern URL =
             Pattern.compile(
                     "(?:jdbc:)?postgres(?:ql)?://(?:([^:@/]+)(?::[^@/]*)?@)?([^/?]+)(?:/([^?]+)?)?(\\?.*|)");
-
-    static final SqlUrl DEMO =
-            ofNodes(
-                    IntStream.range(0, 3)
-                            .mapToObj(i -> new Address("127.0.0.1", LocalPorts.NATIVE + i))
-                            .toList());
 
     /// Throws an [IllegalArgumentException] with a message for people.
     public static SqlUrl parse(String text) {

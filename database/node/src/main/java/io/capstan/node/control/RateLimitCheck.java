@@ -16,7 +16,8 @@ final class RateLimitCheck {
 
     static Optional<Refusal> refusal(Catalog catalog, RateLimit limit) {
         if (limit.perSecond() == 0) return Optional.empty();
-        if (!limit.table().isEmpty() && catalog.table(limit.table()).isEmpty())
+        if (!limit.table().isEmpty()
+                && catalog.tables().stream().noneMatch(table -> limit.covers(table.name())))
             return Refusal.refused(
                     ErrorCode.UNKNOWN_TABLE,
                     "there is no table '"

@@ -428,6 +428,21 @@ abstract class SqlAccessCases {
         assertFails("42501", () -> run(app, "show ranges from table mail"));
     }
 
+    @Test
+    void aGrantThatCoversNoTableSaysSo() {
+        cluster.run("role create auditors");
+        String grant = "grant read --to auditors --table ";
+
+        assertThat(cluster.run(grant + "public.hidden").text())
+                .contains("read on public.hidden", "which is named capstan/public/hidden");
+        assertThat(cluster.run(grant + "capstan/public/hidden").text()).doesNotContain("no table");
+        assertThat(cluster.run(grant + "capstan/public/later").text())
+                .contains("read on capstan/public/later", "no table capstan/public/later");
+        assertThat(cluster.run(grant + "cql.shop.items.0123abcd").text())
+                .contains("cql.KEYSPACE.TABLE");
+        cluster.run("role drop auditors");
+    }
+
     private Connection connect(String user, String password) throws SQLException {
         return DriverManager.getConnection(
                 "jdbc:"

@@ -49,6 +49,10 @@ final class SqlCluster implements AutoCloseable {
         return "postgresql://" + nodes.sqlAddresses().get(node) + "/capstan?user=capstan";
     }
 
+    String server() {
+        return "--server " + nodes.entries().getFirst().address();
+    }
+
     /// Connects to node 0, 1 or 2.
     Connection connect(int node) throws SQLException {
         return DriverManager.getConnection("jdbc:" + url(node));
@@ -111,10 +115,7 @@ final class SqlCluster implements AutoCloseable {
     }
 
     String runCommand(String words, int exitCode) {
-        String address =
-                words.startsWith("sql ")
-                        ? url()
-                        : "--server " + nodes.entries().getFirst().address();
+        String address = words.startsWith("sql ") ? url() : server();
         var printed = new StringWriter();
         var out = new PrintWriter(printed, true);
         int code =

@@ -1,6 +1,7 @@
 package io.capstan.acceptance.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.capstan.cli.common.TableResolver;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class TableNameCases {
     private static final String PATH = "capstan/named/alone";
+    private static final String SHARED = "capstan/named/Ranged,capstan/named/ranged";
 
     private final SqlCluster cluster;
     private String stored = "";
@@ -36,6 +38,7 @@ abstract class TableNameCases {
         sql(
                 "create table named.alone (v text primary key) with (partitioning = 'hash', shards = 1)");
         sql("create table named.ranged (v text primary key) with (version_age = '77m')");
+        sql("create table named.\"Ranged\" (v text primary key) with (version_age = '77m')");
         sql("insert into named.alone values ('pear')");
         try (CapstanClient client = cluster.javaClient()) {
             stored = new TableResolver(client).storedName(PATH, TableResolver.Use.INSPECT);
@@ -72,18 +75,50 @@ abstract class TableNameCases {
     }
 
     @Test
-    void aCheckTakesThePath() {
-        assertThat(cluster.runCommand("sql check --table " + PATH)).contains("no problems");
-        assertThat(cluster.runCommand("sql check --table " + stored, 64)).contains("table list");
-        assertThat(cluster.runCommand("table list")).contains(stored, PATH);
+    void aLimitTakesAShortNameUnlessAnotherLimitHasIt() {
+        cluster.runCommand("table create named.alone --shards 1");
+        cluster.runCommand("limit set 1000 --table named.alone");
+        cluster.runCommand("table drop named.alone");
+        assertThat(cluster.runCommand("limit set 1000 --table named.alone")).contains(stored);
+
+        assertThat(cluster.runCommand("limit remove --table named.alone")).doesNotContain(stored);
+        assertThat(cluster.runCommand("limit remove --table named.alone")).contains(stored);
+        assertThat(cluster.runCommand("limit set 1000 --table named.none", 1)).contains("no table");
+    }
+
+    @Test
+    void aCheckTakesEveryName() {
+        assertThat(cluster.runCommand("table list")).contains(stored, PATH, SHARED);
+        String check = "sql check " + cluster.server() + " --table ";
+        for (String name : List.of(PATH, "named.alone", stored))
+            assertThat(cluster.runCommand(check + name)).contains("checked 1 table");
+        assertThat(cluster.runCommand(check + SHARED)).contains("checked 2 tables");
+        assertThat(cluster.runCommand("sql check --table " + stored, 64)).contains("--server");
+        assertThat(cluster.runCommand(check + PATH + " --table postgres/public/none", 2))
+                .contains("capstan: checked 1 table", "postgres not checked");
+    }
+
+    @Test
+    void aGrantKeepsEveryNameThatCanBeGranted() {
+        try (CapstanClient client = cluster.javaClient()) {
+            var resolver = new TableResolver(client);
+            for (String name : List.of("alone", "named.alone", "named.*", PATH, "a/b/c", "a/*"))
+                assertThat(resolver.grantedName(name)).isEqualTo(name);
+            assertThat(resolver.grantedName(stored)).isEqualTo(PATH);
+            assertThat(resolver.grantedName("named.\"Ranged\"")).isEqualTo("capstan/named/Ranged");
+            assertThatThrownBy(() -> resolver.grantedName(SHARED)).hasMessageContaining("several");
+            assertThatThrownBy(() -> resolver.grantedName("sql.capstan"))
+                    .hasMessageContaining("capstan/*");
+        }
     }
 
     @Test
     void aRestoreBringsOnlyTheNamedTable(@TempDir Path folder) throws SQLException {
         assertThat(cluster.runCommand("backup create " + folder + " --table " + PATH))
                 .contains("all of sql.capstan");
-        assertThat(cluster.runCommand("backup restore " + folder + " --table " + PATH, 64))
-                .contains("restore-table");
+        for (String name : List.of(PATH, stored))
+            assertThat(cluster.runCommand("backup restore " + folder + " --table " + name, 64))
+                    .contains("restore-table");
         cluster.runCommand(
                 "backup restore-table %s --table %s --as named.again --url %s"
                         .formatted(folder, stored, cluster.url()));
@@ -97,6 +132,10 @@ abstract class TableNameCases {
         cluster.runCommand("kv put a plum --table " + table);
         assertThat(cluster.runCommand("kv get a --table cql.named.items")).contains("plum");
         cluster.runCommand("feed --until now cql.named.items");
+        for (String name : List.of("cql.named", "cql.named.items")) {
+            assertThat(cluster.runCommand("limit set 1000 --table " + name)).contains(name + "'");
+            cluster.runCommand("limit remove --table " + name);
+        }
         assertThat(cluster.runCommand("table drop cql.named.items", 1)).contains("bypass");
         cluster.runCommand("table drop " + table);
     }
