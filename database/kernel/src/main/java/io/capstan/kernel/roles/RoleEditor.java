@@ -8,6 +8,7 @@ import io.capstan.core.access.RoleHistory;
 import io.capstan.core.access.RoleNames;
 import io.capstan.core.access.Roles;
 import io.capstan.core.access.UndecidedChange;
+import io.capstan.core.compat.UndecidedChangeRequests;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.secret.AccessKey;
@@ -103,7 +104,7 @@ public final class RoleEditor {
 
     private boolean changesUndecided(RoleChange change) {
         if (change instanceof RoleChange.Drop) return undecided.remove(change.role()) != null;
-        Optional<UndecidedChange> created = UndecidedChange.createdBy(change);
+        Optional<UndecidedChange> created = UndecidedChangeRequests.createdBy(change);
         return created.isPresent() && undecided.putIfAbsent(change.role(), created.get()) == null;
     }
 

@@ -1,6 +1,7 @@
 package io.capstan.node.control;
 
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.compat.DropPrepares;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -140,12 +141,7 @@ final class DropPreparation {
                             shard,
                             tag ->
                                     isOwn(shard)
-                                            ? new TransactionCommand.Prepare(
-                                                    tag,
-                                                    attempt,
-                                                    0,
-                                                    ShardId.SYSTEM,
-                                                    ReadWriteSet.EMPTY)
+                                            ? DropPrepares.of(tag, attempt)
                                             : new TransactionQuery.ListActivity());
             asked.put(call.id(), shard);
             out.accept(call);

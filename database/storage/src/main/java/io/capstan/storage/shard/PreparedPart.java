@@ -1,6 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.compat.DropPrepares;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.time.HybridTime;
@@ -19,7 +20,7 @@ public record PreparedPart(
     /// Whether it stands for the drop of its table. While it is prepared, the shard decides no
     /// commit for other shards.
     public boolean isOfDrop() {
-        return decider.equals(ShardId.SYSTEM) && rows.equals(ReadWriteSet.EMPTY);
+        return DropPrepares.isOne(decider, rows);
     }
 
     Bytes key() {

@@ -1,6 +1,7 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.compat.AbsentLockedReads;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
@@ -85,7 +86,7 @@ final class FinishingParts {
         for (KeyRead read : step.rows().keyReads()) {
             PreparedPart part = prepared().partWriting(read.key()).orElse(null);
             if (part != null
-                    && read.expected().isAfter(part.preparedAt())
+                    && AbsentLockedReads.expectedBy(read).isAfter(part.preparedAt())
                     && underWay(part) == null) return Optional.of(part.attempt());
         }
         return Optional.empty();

@@ -2,6 +2,7 @@ package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.compat.AbsentLockedReads;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -145,7 +146,7 @@ final class LockRequests {
     /// locks and tries again.
     Optional<NodeOutcome> commitRefusal(TransactionId id, TransactionCommand command) {
         for (KeyRead read : command.rows().keyReads())
-            if (read.needsLock() && !table.holds(id, read.key(), Access.READ))
+            if (AbsentLockedReads.isOne(read) && !table.holds(id, read.key(), Access.READ))
                 return Optional.of(
                         new Refusal(
                                 ErrorCode.TRANSACTION_CONFLICT,

@@ -2,6 +2,7 @@ package io.capstan.client.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.compat.AbsentLockedReads;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
@@ -198,7 +199,7 @@ final class TableBuffer {
         });
         versions.forEach((key, version) -> {
             if (checksAllReads || knows(key))
-                set.add(needsLock(key) ? KeyRead.ofAbsentLocked(key) : new KeyRead(key, version));
+                set.add(needsLock(key) ? AbsentLockedReads.of(key) : new KeyRead(key, version));
         });
         requiredKeys.forEach(set::add);
         (checksAllReads ? pages : requiredPages).forEach(set::add);

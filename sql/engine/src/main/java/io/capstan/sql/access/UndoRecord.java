@@ -3,6 +3,7 @@ package io.capstan.sql.access;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.access.UndecidedChange;
+import io.capstan.core.compat.UndecidedChangeRequests;
 import io.capstan.core.wire.ListCodec;
 import io.capstan.core.wire.RoleChangeCodec;
 import io.capstan.core.wire.WireReader;
@@ -15,7 +16,7 @@ import java.util.List;
 
 /// How to take back the changes of roles of a SQL transaction that has not committed yet.
 ///
-/// It is stored as an [UndecidedChange], by the same request as the changes. Whoever settles the
+/// It is stored as an `UndecidedChange`, by the same request as the changes. Whoever settles the
 /// transaction drops it in the request with the undo, which therefore applies at most once.
 ///
 /// @param database the one that has the transaction's outcome
@@ -37,7 +38,7 @@ public record UndoRecord(String name, String database, List<RoleChange> undo) {
     public List<RoleChange> creation() {
         WireWriter out = new WireWriter().text(database);
         ListCodec.write(undo, RoleChangeCodec.INSTANCE, out);
-        return List.of(UndecidedChange.creation(name, out.take()));
+        return List.of(UndecidedChangeRequests.creation(name, out.take()));
     }
 
     /// For a transaction whose session has not done so.
