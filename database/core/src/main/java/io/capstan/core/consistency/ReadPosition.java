@@ -1,6 +1,7 @@
 package io.capstan.core.consistency;
 
 import io.capstan.core.Internal;
+import io.capstan.core.compat.EarlierTokens;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.LatestWrites;
@@ -18,16 +19,8 @@ public record ReadPosition(Position position, HybridTime time) implements Reache
 
     public ReadPosition max(ReadPosition other) {
         return new ReadPosition(
-                comparableWith(other).max(other.comparableWith(this)),
+                EarlierTokens.comparable(this, other).max(EarlierTokens.comparable(other, this)),
                 HybridTime.max(time, other.time));
-    }
-
-    /// The token of an older client has only a time where this one has a causal past.
-    private Position comparableWith(ReadPosition other) {
-        return other.position instanceof Position.CausalPast
-                        && !(position instanceof Position.CausalPast)
-                ? asTimeOnly().position
-                : position;
     }
 
     /// A causal past that names no write, and stands for all that exist up to this time. The

@@ -3,6 +3,7 @@ package io.capstan.backup.job;
 import io.capstan.backup.cluster.CurrentRows;
 import io.capstan.backup.cluster.RedisDatabase;
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.compat.EarlierBackups;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
@@ -104,10 +105,7 @@ final class RestoreScope {
         return new RedisDatabase(client.table(name));
     }
 
-    /// An earlier release saves the copies of version rows like any other row.
     private static boolean isEnginesOwn(Bytes key, SavedRow saved) {
-        return key.startsWith(StoredCatalog.PREFIX)
-                || saved.values().stream()
-                        .anyMatch(value -> VersionCopy.isCopy(key, value.bytes()));
+        return key.startsWith(StoredCatalog.PREFIX) || EarlierBackups.isVersionCopy(key, saved);
     }
 }

@@ -259,21 +259,8 @@ final class Grants {
                                         : "functions"));
     }
 
-    /// The first GRANT or REVOKE on an object ends what the earlier rules imply for it. That must
-    /// not lock out roles which it does not name.
-    private void keepImpliedGrants(CatalogEntry entry) {
-        if ((entry instanceof SchemaDefinition || entry instanceof SequenceDefinition)
-                && access.roles().policy().isPresent()
-                && access.hasEarlierRules()
-                && (change.grants()
-                        || change.grantees().stream()
-                                .noneMatch(name -> name.kind() == RoleName.Kind.PUBLIC))
-                && access.rights().owns(entry))
-            EarlierGrants.writtenOut(access, entry::equals).forEach(edit::putAccess);
-    }
-
     private void onObject(CatalogEntry entry) {
-        keepImpliedGrants(entry);
+        EarlierGrants.keptBefore(change, entry, access).forEach(edit::putAccess);
         Securable object = Securable.of(edit.catalog(), entry).orElseThrow();
         int wanted = onWhole(Objects.requireNonNull(object.kind()));
         if (wanted != 0) edit.putAccess(object.stored().withItems(lists.applyTo(object, wanted)));
@@ -289,7 +276,7 @@ final class Grants {
 
     /// ON TABLE also takes sequences.
     private void onRelation(RelationDefinition relation, PrivilegeClass written) {
-        keepImpliedGrants(relation);
+        EarlierGrants.keptBefore(change, relation, access).forEach(edit::putAccess);
         Securable object = Securable.of(edit.catalog(), relation).orElseThrow();
         int named =
                 written == PrivilegeClass.SEQUENCE

@@ -17,7 +17,7 @@ import java.util.List;
 
 /// Gives the texts of new definitions their stored form, with [Bindings] from cluster version 14
 /// on.
-record NewTexts(SchemaEdit edit) {
+public record NewTexts(SchemaEdit edit) {
     /// For printed text in which this session's binder has chosen `usedObjects`.
     Bindings bindings(List<Integer> usedObjects) {
         return edit.allows(Feature.NAME_BINDINGS) ? inSession(usedObjects) : Bindings.NONE;
@@ -46,7 +46,7 @@ record NewTexts(SchemaEdit edit) {
     }
 
     /// The caller has the right to change the text, or leaves its meaning as it is.
-    void record(ObjectProperty property, int ownerOid, Bindings bindings) {
+    public void record(ObjectProperty property, int ownerOid, Bindings bindings) {
         List<ObjectComment> old = property.entries(edit.catalog(), ownerOid);
         if (bindings.areRecorded())
             edit.putUnchecked(

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps a new or renamed routine or operator from changing what stored texts call.
 ///
-/// A text with [Bindings] does not see it. One from before cluster version 14 gets its bindings
+/// A text with `Bindings` does not see it. One from before cluster version 14 gets its bindings
 /// here, from the catalog as it was. What remains is refused: any change below that version, and a
 /// collision between two routines that one text calls.
 record StoredCalls(SchemaEdit edit, CatalogNamespace before) {
@@ -60,8 +60,8 @@ record StoredCalls(SchemaEdit edit, CatalogNamespace before) {
         List<StoredText> old = StoredText.in(user, before.catalog());
         boolean hasCalls =
                 old.stream().anyMatch(text -> !TextMeaning.of(text, before).callees().isEmpty());
-        if ((hasCalls || !callSame(old, textsOf(user.oid()))) && mayRecordFor(user))
-            record(user.oid(), old);
+        if (hasCalls || !callSame(old, textsOf(user.oid())))
+            new EarlierBindings(edit, before).record(user.oid(), old);
         if (callSame(old, textsOf(user.oid()))) return;
         var descriptions = new ObjectDescriptions(edit.context().names());
         throw SqlException.unsupported(
@@ -81,11 +81,9 @@ record StoredCalls(SchemaEdit edit, CatalogNamespace before) {
     }
 
     private static boolean mayCall(StoredText text, SchemaObject callee) {
-        if (text.bindings().areRecorded()) return text.bindings().objects().contains(callee.oid());
-        return callee instanceof OperatorDefinition
-                || text.sql()
-                        .toLowerCase(Locale.ROOT)
-                        .contains(callee.name().replace("\"", "\"\"").toLowerCase(Locale.ROOT));
+        return text.bindings().areRecorded()
+                ? text.bindings().objects().contains(callee.oid())
+                : EarlierBindings.mayCall(text, callee);
     }
 
     private boolean callSame(List<StoredText> old, List<StoredText> now) {
@@ -98,28 +96,4 @@ record StoredCalls(SchemaEdit edit, CatalogNamespace before) {
         return true;
     }
 
-    private boolean mayRecordFor(CatalogEntry user) {
-        return SchemaDefinition.isTemporary(user.oid())
-                        == edit.database().temporary().areBeingEdited()
-                && edit.allows(Feature.NAME_BINDINGS);
-    }
-
-    private void record(int oid, List<StoredText> old) {
-        var found = old.stream().map(new EarlierBindings(before)::of).iterator();
-        Map<ObjectProperty, Bindings> properties = new EnumMap<>(ObjectProperty.class);
-        edit.putUnchecked(
-                StoredText.map(
-                        edit.catalog().entry(oid).orElseThrow(),
-                        edit.catalog(),
-                        text -> {
-                            Bindings bindings = found.next();
-                            text.place()
-                                    .property()
-                                    .ifPresent(property ->
-                                            properties.merge(property, bindings, Bindings::and));
-                            return text.content().with(bindings);
-                        }));
-        properties.forEach(
-                (property, bindings) -> new NewTexts(edit).record(property, oid, bindings));
-    }
 }

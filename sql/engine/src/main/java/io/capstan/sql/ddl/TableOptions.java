@@ -11,6 +11,7 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.ConflictRule;
+import io.capstan.sql.ddl.compat.EarlierStorageOptions;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.MergedColumns;
@@ -28,9 +29,6 @@ import java.util.TreeMap;
 /// The options of `WITH (...)` that say where the rows of a table are: those of its policy, and
 /// those of its [Placement]. The catalog has them as `name=value`.
 record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPlacement) {
-    /// Earlier releases stored this [StorageOption] with the policy.
-    private static final String FILLFACTOR = "fillfactor";
-
     /// Leaves out PostgreSQL's own options.
     static List<String> asText(List<Option> written) {
         return StorageOptions.others(written).stream()
@@ -48,7 +46,7 @@ record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPl
                             .put(parts[0], parts[1])
                     != null) throw StorageOptions.repeated(parts[0]);
         }
-        ofPolicy.remove(FILLFACTOR);
+        ofPolicy.remove(EarlierStorageOptions.FILLFACTOR);
         ofPolicy.keySet().removeIf(MergedColumns::isOption);
         return new TableOptions(ofPolicy, ofPlacement);
     }

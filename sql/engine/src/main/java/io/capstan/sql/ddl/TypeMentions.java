@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.TypeUses;
+import io.capstan.sql.binder.compat.EarlierViews;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -142,7 +143,7 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before, boolean isNewText)
     }
 
     private String rewritten(String sql, QueryText text, TypeUses uses) {
-        List<TypeUses.Literal> times = isNewText ? uses.times() : uses.fixedTimes();
+        List<TypeUses.Literal> times = isNewText ? uses.times() : EarlierViews.fixedTimes(uses);
         if (uses.names().isEmpty()
                 && uses.collations().isEmpty()
                 && uses.literals().isEmpty()

@@ -10,6 +10,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.StatementText;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.session.compat.EarlierScripts;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Command;
@@ -191,19 +192,13 @@ final class PlannedStatement implements PreparedStatement {
         return result;
     }
 
-    /// A conversion cannot copy an available table that its transaction has used. In scripts for
-    /// release 0.3, the earlier statements of a message had taken effect on such a table at once.
     private boolean needsCommitBefore(Ddl.AlterTable alter) {
         SqlTransaction started = context.state().started();
         return started != null
                 && !context.state().isInBlock()
                 && !context.routines().isRunning()
                 && context.state().canSuspend()
-                && !started.writesBesideAvailableRows()
-                && alter.actions().stream().allMatch(AlterAction.SetOptions.class::isInstance)
-                && context.names().find(alter.name()).orElse(null) instanceof TableDefinition table
-                && table.hasCells()
-                && !started.schema().isUntouched(table);
+                && EarlierScripts.commitBefore(alter, started, context::names);
     }
 
     private boolean needsOneStep(Ddl ddl) {

@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.binder.compat.EarlierViews;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -19,6 +20,7 @@ import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -114,10 +116,8 @@ record CompositeBinder(ExpressionBinder binder) {
         Optional<Expression> call =
                 new FunctionBinder(binder).asAttribute(name, access.row(), row.type());
         if (call.isPresent()) return call.get();
-        // Earlier releases numbered the fields that SEARCH and CYCLE add.
-        if (row.type().userType() == null && row.type().relationOid() == 0)
-            for (int i = 0; i < row.type().fields().size(); i++)
-                if (name.equals("f" + (i + 1))) return fieldsOf(row).get(i).value();
+        OptionalInt numbered = EarlierViews.numberedField(row.type(), name);
+        if (numbered.isPresent()) return fieldsOf(row).get(numbered.getAsInt()).value();
         throw new SqlException(
                         SqlState.UNDEFINED_COLUMN,
                         row.type().userType() == null

@@ -84,13 +84,6 @@ public final class TypeUses {
         return List.copyOf(times);
     }
 
-    /// Without those that are relative to the present, which views of earlier releases can have.
-    public List<Literal> fixedTimes() {
-        return times.stream()
-                .filter(time -> !time.text.matches("(?is).*(now|today|tomorrow|yesterday).*"))
-                .toList();
-    }
-
     /// A literal that names an object, such as a configuration of text search.
     void noteNamedObject(int oid) {
         any = true;

@@ -1,5 +1,6 @@
 package io.capstan.sql.function;
 
+import io.capstan.sql.function.compat.EarlierOverloads;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,29 +28,8 @@ final class Overloads {
         }
         List<FunctionDefinition> best = new Overloads(overloads, arguments).narrow();
         return best.size() > 1 && arguments.stream().allMatch(SqlType::isUnknown)
-                ? asInEarlierReleases(best)
+                ? EarlierOverloads.chosenAmong(best, Overloads::isExact)
                 : best;
-    }
-
-    /// PostgreSQL finds these calls ambiguous. Capstan accepted them before it had MAC addresses
-    /// and geometric types.
-    private static List<FunctionDefinition> asInEarlierReleases(
-            List<FunctionDefinition> ambiguous) {
-        for (FunctionDefinition each : ambiguous) {
-            boolean wasChosen =
-                    switch (each.name()) {
-                        case "pg_size_pretty" -> isExact(each.signature(), List.of(SqlType.INT8));
-                        case "age" -> isExact(each.signature(), List.of(SqlType.TIMESTAMPTZ));
-                        case "trunc" -> isExact(each.signature(), List.of(SqlType.FLOAT8));
-                        case "?|" ->
-                                isExact(
-                                        each.signature(),
-                                        List.of(SqlType.JSONB, SqlType.TEXT.array()));
-                        default -> false;
-                    };
-            if (wasChosen && !(each.body() instanceof UserRoutine.Body)) return List.of(each);
-        }
-        return ambiguous;
     }
 
     private List<FunctionDefinition> narrow() {

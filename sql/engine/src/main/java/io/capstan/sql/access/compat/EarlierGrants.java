@@ -14,7 +14,9 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.compat.EarlierRules;
+import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.PrivilegeClass;
+import io.capstan.sql.syntax.RoleName;
 import io.capstan.sql.syntax.SqlPrivilege;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +28,21 @@ import java.util.stream.Stream;
 /// only in a database with the [EarlierRules].
 public record EarlierGrants(Rights rights) {
     private static final int WRITING = SqlPrivilege.bits("awd");
+
+    /// The first GRANT or REVOKE on an object ends what these rules imply for it. That must not lock
+    /// out roles which it does not name, so these lists are stored first.
+    public static List<AccessList> keptBefore(
+            AccessDdl.Change change, CatalogEntry entry, SessionAccess access) {
+        boolean endsImplied =
+                (entry instanceof SchemaDefinition || entry instanceof SequenceDefinition)
+                        && access.roles().policy().isPresent()
+                        && access.hasEarlierRules()
+                        && (change.grants()
+                                || change.grantees().stream()
+                                        .noneMatch(name -> name.kind() == RoleName.Kind.PUBLIC))
+                        && access.rights().owns(entry);
+        return endsImplied ? writtenOut(access, entry::equals) : List.of();
+    }
 
     /// The lists of schemas and sequences that give each role what these rules imply.
     public static List<AccessList> writtenOut(

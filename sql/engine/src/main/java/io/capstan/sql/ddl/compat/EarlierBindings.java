@@ -1,6 +1,11 @@
 package io.capstan.sql.ddl.compat;
 
+import io.capstan.core.format.Feature;
+import io.capstan.sql.ddl.NewTexts;
+import io.capstan.sql.ddl.SchemaEdit;
 import io.capstan.sql.relation.Bindings;
+import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SchemaPath;
@@ -8,13 +13,46 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.TextMeaning;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// Finds bindings for a text from before cluster version 14, in the catalog `before` a change.
-public record EarlierBindings(CatalogNamespace before) {
+public record EarlierBindings(SchemaEdit edit, CatalogNamespace before) {
+    /// Without bindings, only the words of the text tell.
+    public static boolean mayCall(StoredText text, SchemaObject callee) {
+        return callee instanceof OperatorDefinition
+                || text.sql()
+                        .toLowerCase(Locale.ROOT)
+                        .contains(callee.name().replace("\"", "\"\"").toLowerCase(Locale.ROOT));
+    }
+
+    /// Stores the bindings of the object's `old` texts, if this edit may.
+    public void record(int oid, List<StoredText> old) {
+        if (SchemaDefinition.isTemporary(oid) != edit.database().temporary().areBeingEdited()
+                || !edit.allows(Feature.NAME_BINDINGS)) return;
+        var found = old.stream().map(this::of).iterator();
+        Map<ObjectProperty, Bindings> properties = new EnumMap<>(ObjectProperty.class);
+        edit.putUnchecked(
+                StoredText.map(
+                        edit.catalog().entry(oid).orElseThrow(),
+                        edit.catalog(),
+                        text -> {
+                            Bindings bindings = found.next();
+                            text.place()
+                                    .property()
+                                    .ifPresent(property ->
+                                            properties.merge(property, bindings, Bindings::and));
+                            return text.content().with(bindings);
+                        }));
+        properties.forEach(
+                (property, bindings) -> new NewTexts(edit).record(property, oid, bindings));
+    }
+
     /// The narrowest bindings with which the text calls what it has called so far.
-    public Bindings of(StoredText text) {
+    private Bindings of(StoredText text) {
         if (text.bindings().areRecorded()) return text.bindings();
         SqlCatalog catalog = before.catalog();
         TextMeaning meaning = TextMeaning.of(text, before);

@@ -9,6 +9,8 @@ import java.util.function.UnaryOperator;
 
 /// Earlier releases kept `fillfactor` among the options of the policy.
 public final class EarlierStorageOptions {
+    public static final String FILLFACTOR = "fillfactor";
+
     private EarlierStorageOptions() {}
 
     /// The table with only the `remaining` options; empty if that changes nothing.
