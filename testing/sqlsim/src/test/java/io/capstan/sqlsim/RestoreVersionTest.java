@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.ChangeLog;
 import io.capstan.backup.format.Manifest;
+import io.capstan.backup.format.Segment;
 import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
+import io.capstan.backup.log.LogRecorder;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -62,6 +66,25 @@ class RestoreVersionTest extends SimulatedSqlCases {
         raise(older, process, needed);
         restore(process, backup);
         assertThat(older.run(older.connect(2), "select id from t")).containsExactly(7L);
+    }
+
+    @Test
+    void aLogThatRunsThroughAnUpgradeAsksForTheNewVersion() {
+        SqlProcess process = startProcess(3);
+        raise(this, process, 14);
+        run(connect(1), "create table t (id int)");
+        var log = new ChangeLog(files);
+        var recorder = on(process, () -> new LogRecorder(process.client(), log, 1, Optional.empty()));
+        assertThat(neededBy(on(process, recorder::recordSegment))).isEqualTo(14);
+        raise(this, process, 15);
+        assertThat(neededBy(on(process, recorder::recordSegment))).isEqualTo(15);
+    }
+
+    private static int neededBy(Segment segment) {
+        return segment.tables().stream()
+                .mapToInt(each -> each.table().needs().clusterVersion())
+                .max()
+                .orElseThrow();
     }
 
     private Manifest backUp(SqlProcess process) {

@@ -50,7 +50,6 @@ public final class LogRecorder {
     private final CapstanClient client;
     private final ChangeLog log;
     private final long run;
-    private final long clusterVersion;
     private final Polls polls;
     private final Map<TableId, TableFollower> followers = new TreeMap<>();
     private final WireWriter changes = new WireWriter();
@@ -69,7 +68,6 @@ public final class LogRecorder {
         this.client = client;
         this.log = log;
         this.run = run;
-        clusterVersion = Snapshot.clusterVersion(client);
         polls = new Polls(client);
         check = new MomentCheck(client, log);
         last = after.orElseGet(() -> origin(client));
@@ -171,7 +169,8 @@ public final class LogRecorder {
         Map<TableId, TableEntry> present = end.tables;
         boolean lacksTable = end.lacksTable;
         system.record(client, newest, this::add);
-        var descriptions = new TableDescriptions(client, clusterVersion);
+        // Only a version that is read after the end covers the formats of all changes.
+        var descriptions = new TableDescriptions(client, Snapshot.clusterVersion(client));
         obstacle = Optional.empty();
         List<LoggedTable> tables = new ArrayList<>();
         for (LoggedTable each : known.values())
