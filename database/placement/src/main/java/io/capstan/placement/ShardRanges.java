@@ -45,7 +45,8 @@ public final class ShardRanges {
         return routingKey.equals(bound((int) Math.round(part * shards), shards));
     }
 
-    private static List<KeyRange> evenly(int shards) {
+    /// Those of a table that is hashed or keeps prefixes.
+    public static List<KeyRange> evenly(int shards) {
         Invariant.check(shards > 0, "cut into %s shards", shards);
         List<KeyRange> ranges = new ArrayList<>(shards);
         for (int i = 0; i < shards; i++)

@@ -67,7 +67,7 @@ final class CellRequests {
         if (rows.isEmpty()) return List.of();
         if (rows.size() == 1) return List.of(new ShardRows(table, rows));
         NavigableMap<Bytes, List<Mutation.Put>> shards = new TreeMap<>();
-        for (KeyRange range : ShardRanges.of(table.policy()))
+        for (KeyRange range : ShardRanges.evenly(table.policy().shards()))
             shards.put(range.from(), new ArrayList<>());
         for (Mutation.Put row : rows) shards.floorEntry(row.key()).getValue().add(row);
         return shards.values().stream()
@@ -77,7 +77,7 @@ final class CellRequests {
     }
 
     static Bytes shardStart(Table table, Bytes key) {
-        return ShardRanges.of(table.policy()).stream()
+        return ShardRanges.evenly(table.policy().shards()).stream()
                 .filter(range -> range.contains(key))
                 .findFirst()
                 .orElseThrow()

@@ -164,15 +164,15 @@ public final class VersionGc implements HostPart {
         return catalog.policyChange(table)
                 .map(PolicyChange::retentionPolicy)
                 .or(() -> catalog.table(table).map(TableEntry::policy))
-                .map(policy -> retentionOf(policy))
+                .map(policy -> retentionOf(policy, slot.tableProtocol()))
                 .orElse(TablePolicy.DEFAULT.versionAge());
     }
 
     /// Without a single order of writes, tombstones are kept for twice the period: a write that
     /// began before the deletion can still arrive within one period.
-    private static Duration retentionOf(TablePolicy policy) {
+    private static Duration retentionOf(TablePolicy policy, TableProtocol protocol) {
         Duration age = policy.versionAge();
-        if (!TableProtocol.of(policy).has(Trait.ONE_ORDER)) return age.multipliedBy(2);
+        if (!protocol.has(Trait.ONE_ORDER)) return age.multipliedBy(2);
         return age.compareTo(VersionHold.MIN_RETENTION) < 0 ? VersionHold.MIN_RETENTION : age;
     }
 
