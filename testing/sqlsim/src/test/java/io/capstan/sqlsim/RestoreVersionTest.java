@@ -12,8 +12,14 @@ import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.log.LogRecorder;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.RoleCodec;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.table.transaction.StoredSettings;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -24,6 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A backup of a later cluster version meets a cluster whose upgrade is not finished.
 class RestoreVersionTest extends SimulatedSqlCases {
+    private static final Bytes ACCOUNTS = Bytes.utf8("accounts");
+
     private final SimulatedSqlCases older = new SimulatedSqlCases() {};
     private final MemoryLocation files = new MemoryLocation();
     private final Progress progress = new Progress(0, _ -> {});
@@ -78,6 +86,43 @@ class RestoreVersionTest extends SimulatedSqlCases {
         assertThat(neededBy(on(process, recorder::recordSegment))).isEqualTo(14);
         raise(this, process, 15);
         assertThat(neededBy(on(process, recorder::recordSegment))).isEqualTo(15);
+    }
+
+    @Test
+    void theRolesOfAnEarlierBackupAreRestoredWithoutFalseGrants() {
+        SqlProcess source = startProcess(3);
+        raise(this, source, 14);
+        run(connect(1), "create role ann createdb");
+        List<Bytes> saved = on(source, () -> withAccounts(source.client()));
+        Manifest backup = backUp(source);
+        older.startWorld();
+        SqlProcess target = older.startProcess(1);
+        raise(older, target, 15);
+        restore(target, backup);
+
+        assertThat(saved).noneMatch(RoleCodec::hasFields);
+        Bytes upgraded = RoleCodec.encodeAll(RoleCodec.decodeAll(Optional.of(saved.getFirst())));
+        assertThat(older.on(target, () -> roleRows(target.client())))
+                .containsExactly(upgraded, upgraded);
+    }
+
+    /// Gives etcd the same roles as SQL.
+    private static List<Bytes> withAccounts(CapstanClient client) {
+        client.createTable("etcd-accounts", Map.of("partitioning", "prefix", "shards", "1"));
+        client.table("etcd-accounts").put(ACCOUNTS, Bytes.utf8("o").concat(sqlRoles(client)));
+        return roleRows(client);
+    }
+
+    private static List<Bytes> roleRows(CapstanClient client) {
+        Bytes accounts = client.table("etcd-accounts").get(ACCOUNTS).orElseThrow().value();
+        return List.of(sqlRoles(client), accounts.slice(1, accounts.length()));
+    }
+
+    private static Bytes sqlRoles(CapstanClient client) {
+        return client.table(new StoredSettings(null).keyspace())
+                .get(StorageKeys.prefix(0).concat(Bytes.utf8("u")))
+                .orElseThrow()
+                .value();
     }
 
     private static int neededBy(Segment segment) {

@@ -2,8 +2,10 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.cluster.CurrentRows;
 import io.capstan.backup.cluster.RedisDatabase;
+import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.compat.EarlierBackups;
+import io.capstan.backup.compat.EarlierRoleRows;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
@@ -13,6 +15,7 @@ import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.format.Feature;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.VersionCopy;
@@ -97,8 +100,13 @@ final class RestoreScope {
                             action.accept(before, new SavedRow(wanted.routingKey(), List.of()));
                     } else if (!isSql
                             || !isEnginesOwn(hasCells ? CellLayout.sqlKey(key) : key, wanted))
-                        action.accept(before, wanted);
+                        action.accept(
+                                before, EarlierRoleRows.upgraded(saved, key, wanted, this::allows));
                 });
+    }
+
+    private boolean allows(Feature feature) {
+        return Snapshot.clusterVersion(client) >= feature.since();
     }
 
     RedisDatabase redis(String name) {

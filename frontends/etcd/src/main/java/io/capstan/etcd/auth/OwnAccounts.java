@@ -92,7 +92,7 @@ final class OwnAccounts implements Accounts {
         if (isUpgrading) return;
         Optional<Bytes> upgraded =
                 ReleasedRoles.upgraded(
-                        Optional.of(stored.slice(1, stored.length())),
+                        Optional.of(rolesIn(stored)),
                         feature -> node.view().allows(feature));
         if (upgraded.isEmpty()) return;
         isUpgrading = true;
@@ -106,7 +106,11 @@ final class OwnAccounts implements Accounts {
     private void keep(Row read) {
         if (row.isPresent() && row.get().version().compareTo(read.version()) >= 0) return;
         row = Optional.of(read);
-        roles = RoleCodec.decodeAll(Optional.of(read.value().slice(1, read.value().length())));
+        roles = RoleCodec.decodeAll(Optional.of(rolesIn(read.value())));
+    }
+
+    private static Bytes rolesIn(Bytes stored) {
+        return stored.slice(1, stored.length());
     }
 
     @Override
@@ -165,15 +169,16 @@ final class OwnAccounts implements Accounts {
 
     /// False if another change came first.
     private Promise<Boolean> store(Call call, boolean isLocked, Roles changed) {
+        // The row can tell of an upgrade before this node's catalog does.
+        boolean allowsFields =
+                node.view().allows(Feature.TAGGED_FIELDS)
+                        || row.filter(its -> RoleCodec.hasFields(rolesIn(its.value()))).isPresent();
         var write =
                 Requests.compareAndSet(
                         KEY,
                         row.map(Row::value),
                         (isLocked ? LOCKED : OPEN)
-                                .concat(
-                                        ReleasedRoles.toStore(
-                                                changed,
-                                                node.view().allows(Feature.TAGGED_FIELDS))));
+                                .concat(ReleasedRoles.toStore(changed, allowsFields)));
         return table.submit(Consistency.LINEARIZABLE, write)
                 .then(result -> refresh(call).map(_ -> result instanceof Result.Written));
     }

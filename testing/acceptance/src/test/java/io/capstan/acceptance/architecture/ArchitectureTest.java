@@ -22,7 +22,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.capstan.core.Bytes;
+import io.capstan.core.access.Roles;
 import io.capstan.core.compat.ProtocolText;
+import io.capstan.core.compat.ReleasedRequests;
+import io.capstan.core.compat.ReleasedRoles;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.planted.EarlierRows;
 import io.capstan.core.planted.PlantedTextSearches;
@@ -30,6 +33,7 @@ import io.capstan.core.planted.PlantedViolations;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.kernel.roles.RoleLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -316,6 +320,21 @@ class ArchitectureTest {
                 .resideOutsideOfPackages("..compat..", "io.capstan.core.wire")
                 .should()
                 .callConstructor(AdminOperation.SagaRequest.class, Bytes.class)
+                .check(capstan);
+    }
+
+    /// All others go through the methods that ask for the cluster's version.
+    @Test
+    void onlyBackupsWriteAReleasedFormAtEveryVersion() {
+        noClasses()
+                .that(
+                        not(resideInAnyPackage("..compat..", "io.capstan.backup.."))
+                                // It only measures the row that clients get.
+                                .and(not(belongToAnyOf(RoleLimits.class))))
+                .should()
+                .callMethod(ReleasedRoles.class, "encode", Roles.class)
+                .orShould()
+                .callMethod(ReleasedRequests.class, "context", long.class)
                 .check(capstan);
     }
 
