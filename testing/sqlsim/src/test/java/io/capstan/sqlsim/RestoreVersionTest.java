@@ -82,7 +82,8 @@ class RestoreVersionTest extends SimulatedSqlCases {
         raise(this, process, 14);
         run(connect(1), "create table t (id int)");
         var log = new ChangeLog(files);
-        var recorder = on(process, () -> new LogRecorder(process.client(), log, 1, Optional.empty()));
+        var recorder =
+                on(process, () -> new LogRecorder(process.client(), log, 1, Optional.empty()));
         assertThat(neededBy(on(process, recorder::recordSegment))).isEqualTo(14);
         raise(this, process, 15);
         assertThat(neededBy(on(process, recorder::recordSegment))).isEqualTo(15);

@@ -107,8 +107,8 @@ public record TableResolver(CapstanClient client) {
                 || typed.matches("sql\\.[\\w-]+|[\\w-]+/[^/]+/[^/]+,[\\w-]+/.+");
     }
 
-    /// The name under which grants know the table. A grant can precede its table, so every name that
-    /// can be granted stays as it is.
+    /// The name under which grants know the table. A grant can precede its table, so every name
+    /// that can be granted stays as it is.
     public String grantedName(String typed) {
         if (typed.isEmpty() || Grant.on(Privilege.READ, typed).problem().isEmpty()) return typed;
         Optional<String> database = KeyspaceNames.databaseOf(typed);
@@ -139,8 +139,8 @@ public record TableResolver(CapstanClient client) {
                 .isPresent();
     }
 
-    /// The name that a rate limit takes. One that covers a stored table stays as it is: that of a CQL
-    /// table also covers its indexes, and outlasts a `TRUNCATE`.
+    /// The name that a rate limit takes. One that covers a stored table stays as it is: that of a
+    /// CQL table also covers its indexes, and outlasts a `TRUNCATE`.
     public String limitedName(String typed) {
         var limit = new RateLimit(typed, "", 0);
         return !typed.matches(".*[./].*") || storedNames().stream().anyMatch(limit::covers)

@@ -101,7 +101,8 @@ public final class GrantCommand implements Callable<Integer> {
                         terminal.err().println("note: " + GrantsByName.consequence(tables));
                     client.changeRoles(changes());
                     printResult(client);
-                    noteOfAbsence(client).ifPresent(note -> terminal.err().println("note: " + note));
+                    noteOfAbsence(client)
+                            .ifPresent(note -> terminal.err().println("note: " + note));
                     if (!grants) UnreachedNodes.warn(terminal, server);
                     return ExitCode.OK;
                 });
@@ -128,14 +129,16 @@ public final class GrantCommand implements Callable<Integer> {
                             + " at present; "
                             + hintAtSql(resolver.pathsOf(tables)));
         } catch (CapstanException failure) {
-            return Optional.of("cannot tell whether " + tables + " exists: " + failure.getMessage());
+            return Optional.of(
+                    "cannot tell whether " + tables + " exists: " + failure.getMessage());
         }
     }
 
     private String hintAtSql(List<String> paths) {
         return paths.isEmpty()
                 ? "a SQL table is named like capstan/public/orders"
-                : "nothing has changed for SQL's table, which is named " + String.join(" or ", paths);
+                : "nothing has changed for SQL's table, which is named "
+                        + String.join(" or ", paths);
     }
 
     private void printResult(CapstanClient client) {

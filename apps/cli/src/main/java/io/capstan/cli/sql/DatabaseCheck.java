@@ -34,8 +34,8 @@ final class DatabaseCheck {
         this.format = format;
     }
 
-    /// Without names, it checks all databases and all tables. A path has its own database; any other
-    /// name of a table counts in each of `databases`. Returns the exit code.
+    /// Without names, it checks all databases and all tables. A path has its own database; any
+    /// other name of a table counts in each of `databases`. Returns the exit code.
     int run(List<String> databases, List<String> tables) throws SQLException {
         Map<String, List<String>> wanted = new LinkedHashMap<>();
         if (tables.isEmpty())

@@ -7,8 +7,8 @@ import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.transaction.Attempt;
 
 /// The step that closes a shard before its table is dropped. The cases of the public
-/// [TransactionCommand] are fixed, and shards store them. So it is a `Prepare` without rows that the
-/// system group decides.
+/// [TransactionCommand] are fixed, and shards store them. So it is a `Prepare` without rows that
+/// the system group decides.
 public final class DropPrepares {
     private DropPrepares() {}
 

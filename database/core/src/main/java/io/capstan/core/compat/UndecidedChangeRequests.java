@@ -7,8 +7,9 @@ import io.capstan.core.time.HybridTime;
 import java.util.Base64;
 import java.util.Optional;
 
-/// The cases of the public [RoleChange] are fixed. So SQL asks its own node for an [UndecidedChange]
-/// by setting an attribute of a role that does not exist, and removes it by dropping that name.
+/// The cases of the public [RoleChange] are fixed. So SQL asks its own node for an
+/// [UndecidedChange] by setting an attribute of a role that does not exist, and removes it by
+/// dropping that name.
 public final class UndecidedChangeRequests {
     private static final String ATTRIBUTE = "undecided change";
 

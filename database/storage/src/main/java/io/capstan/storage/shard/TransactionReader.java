@@ -76,7 +76,8 @@ public final class TransactionReader {
                 if (!rows.get(read.key())
                         .map(Row::version)
                         .orElse(HybridTime.ZERO)
-                        .equals(AbsentLockedReads.expectedBy(read))) return Optional.of("key " + read.key());
+                        .equals(AbsentLockedReads.expectedBy(read)))
+                    return Optional.of("key " + read.key());
         }
         for (PageRead page : pages)
             if (hasChanged(page)) return Optional.of("the range " + page.keys());

@@ -18,7 +18,6 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.layout.StoredCatalog;
-import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.store.Keyspace;
 import java.util.List;
 import java.util.Map;

@@ -92,8 +92,7 @@ final class OwnAccounts implements Accounts {
         if (isUpgrading) return;
         Optional<Bytes> upgraded =
                 ReleasedRoles.upgraded(
-                        Optional.of(rolesIn(stored)),
-                        feature -> node.view().allows(feature));
+                        Optional.of(rolesIn(stored)), feature -> node.view().allows(feature));
         if (upgraded.isEmpty()) return;
         isUpgrading = true;
         var write =

@@ -2,7 +2,6 @@ package io.capstan.sql.access;
 
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
-import io.capstan.core.access.UndecidedChange;
 import io.capstan.core.compat.UndecidedChangeRequests;
 import io.capstan.core.wire.ListCodec;
 import io.capstan.core.wire.RoleChangeCodec;

@@ -1,23 +1,16 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.core.format.Feature;
 import io.capstan.sql.ddl.compat.EarlierBindings;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.schema.CatalogEntry;
-import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
-import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.TextMeaning;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a new or renamed routine or operator from changing what stored texts call.
@@ -95,5 +88,4 @@ record StoredCalls(SchemaEdit edit, CatalogNamespace before) {
         }
         return true;
     }
-
 }

@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 public record EarlierGrants(Rights rights) {
     private static final int WRITING = SqlPrivilege.bits("awd");
 
-    /// The first GRANT or REVOKE on an object ends what these rules imply for it. That must not lock
-    /// out roles which it does not name, so these lists are stored first.
+    /// The first GRANT or REVOKE on an object ends what these rules imply for it. That must not
+    /// lock out roles which it does not name, so these lists are stored first.
     public static List<AccessList> keptBefore(
             AccessDdl.Change change, CatalogEntry entry, SessionAccess access) {
         boolean endsImplied =
