@@ -68,8 +68,10 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The tests of a module end before the optimizing compiler has paid for itself. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- The scripts ask for huge pages where Linux offers them. This default changes nothing. -->
+    <jvm.pages>-Xshare:auto</jvm.pages>
     <test.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.machineId=02:00:00:00:00:01
-      -XX:+UseSerialGC -Xms512m -Xmx2g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m ${test.jit}
+      -XX:+UseSerialGC -Xms512m -Xmx2g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m ${test.jit} ${jvm.pages}
       -Dcapstan.ports=${test.ports}</test.jvm>
     <test.ports>8400..9999</test.ports>
     <argLine/>

@@ -9,10 +9,9 @@ state=$root/.capstan
 builds_kept=3
 
 # JVM options that save processor time; docs/internals/decisions/0020-time-of-the-check.md has the reasons.
-serial_heap='-XX:+UseSerialGC -Xms768m -XX:MetaspaceSize=256m' # below that size, loading classes causes no full collection
-if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then
-    serial_heap+=' -XX:+UseTransparentHugePages'
-fi
+huge_pages=''
+if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then huge_pages=-XX:+UseTransparentHugePages; fi
+serial_heap="-XX:+UseSerialGC -Xms768m $huge_pages -XX:MetaspaceSize=256m" # below that size, loading classes causes no full collection
 small_objects=-XX:+UseCompactObjectHeaders # not for JVMs that use a start-up cache, which was made without it
 # For code that runs less than a minute, the optimizing compiler costs more than it saves. Without that compiler the
 # code cache would shrink to 48 MB.
@@ -66,7 +65,7 @@ maven() {
     # The user's own heap size or collector could contradict these, and the JVM would not start.
     case ${MAVEN_OPTS:-} in *-X*) options=$quick_jit ;; esac
     JAVA_HOME=$JDK25 MAVEN_OPTS="$options --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${MAVEN_OPTS:-}" \
-        mvn --batch-mode -ntp -T"${modules_at_once:-3}" -f "$root/pom.xml" "$@" </dev/null
+        mvn --batch-mode -ntp -T"${modules_at_once:-3}" -f "$root/pom.xml" ${huge_pages:+"-Djvm.pages=$huge_pages"} "$@" </dev/null
 }
 
 # Compiles a module's tests, and prints their class path.

@@ -6,7 +6,7 @@ campaign_names() {
 }
 
 long_simulation() { # ARGUMENT...
-    CAPSTAN_JAVA_OPTS="-XX:+UseParallelGC $optimizing_jit $small_objects" ./capstan "$@"
+    CAPSTAN_JAVA_OPTS="-XX:+UseParallelGC -Xms1g $huge_pages $optimizing_jit $small_objects" ./capstan "$@"
 }
 
 # Runs the command for each line of standard input, with the line's words as further arguments, and counts the results.

@@ -67,7 +67,7 @@
               <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
               <!-- These save processor time, as in scripts/build.sh. -->
-              <arg>-J-Xms2500m</arg><arg>-J-XX:+UseSerialGC</arg><arg>-J-XX:+UseCompactObjectHeaders</arg><arg>-J-XX:MetaspaceSize=256m</arg>
+              <arg>-J${jvm.pages}</arg><arg>-J-Xms2500m</arg><arg>-J-XX:+UseSerialGC</arg><arg>-J-XX:+UseCompactObjectHeaders</arg><arg>-J-XX:MetaspaceSize=256m</arg>
               <arg>-J-XX:FreqInlineSize=50</arg><arg>-J-XX:InlineSmallCode=600</arg><arg>-J-XX:Tier3DelayOn=1</arg><arg>-J-XX:Tier3DelayOff=0</arg>
             </compilerArgs>
             <annotationProcessorPaths>

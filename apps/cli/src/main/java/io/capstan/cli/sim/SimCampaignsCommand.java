@@ -4,11 +4,15 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,6 +45,13 @@ final class SimCampaignsCommand implements Callable<Integer> {
                     "Run seeds that the clock chooses; without --whole, a tenth as many as a whole run has.")
     private boolean fresh;
 
+    /// A third of a separate run would go into compiling the simulator again.
+    @Option(
+            names = "--operations",
+            paramLabel = "PAGE",
+            description = "Also compare the table of operations with this page.")
+    private @Nullable Path operationsPage;
+
     @Option(names = "--list", description = "Only print the commands.")
     private boolean list;
 
@@ -67,7 +78,9 @@ final class SimCampaignsCommand implements Callable<Integer> {
                 all.stream()
                         .filter(variant -> names.isEmpty() || names.contains(variant.campaign()))
                         .map(variant -> variant.withSeeds(first, seedsOf(variant)))
-                        .toList();
+                        .collect(Collectors.toCollection(ArrayList::new));
+        if (operationsPage != null)
+            commands.add(List.of("operator", "--table", "--page", operationsPage.toString()));
         if (!list) return runAll(commands);
         commands.forEach(command -> terminal.out().println(asTyped(command)));
         return ExitCode.OK;

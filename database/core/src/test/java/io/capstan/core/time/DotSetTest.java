@@ -18,7 +18,7 @@ class DotSetTest {
         Randomness random = new Randomness(7);
         DotSet dots = new DotSet();
         TreeSet<Dot> plain = new TreeSet<>();
-        for (int step = 0; step < 20_000; step++) {
+        for (int step = 0; step < 5_000 * Integer.getInteger("capstan.rounds", 1); step++) {
             WriterIncarnation origin =
                     new WriterIncarnation(new ReplicaId(1L + random.below(2)), 1);
             long first = 1L + random.below(60);

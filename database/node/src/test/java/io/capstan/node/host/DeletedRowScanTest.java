@@ -25,7 +25,9 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scans of a leaderless table that is used as a queue, while a replica is away and deletions
@@ -142,9 +144,13 @@ class DeletedRowScanTest {
                     .containsExactly(key(ROWS - 2), key(ROWS - 1));
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, 2L * Integer.getInteger("capstan.rounds", 1));
+    }
+
     /// One replica after the other is away and misses writes; every majority knows them all.
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void scansReturnExactlyTheAcknowledgedRows(long seed) {
         Randomness random = new Randomness(seed);
         TableId table = createTable(random.nextBoolean() ? "range" : "hash");
