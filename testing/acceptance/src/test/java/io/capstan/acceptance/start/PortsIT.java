@@ -122,11 +122,11 @@ class PortsIT {
     private static String ask(int node, GatewayKind kind, String operation, String request)
             throws IOException {
         InetSocketAddress port = cluster.nodes().get(node).runner().gatewayAddresses().get(kind);
-        return StoredGatewayAnswers.ask(kind, Objects.requireNonNull(port), operation, request);
+        return PortRequests.ask(kind, Objects.requireNonNull(port), operation, request);
     }
 
     private static String sql(int node, String text) {
-        return StoredFolderIT.output(
+        return PortRequests.output(
                 "sql",
                 "postgresql://capstan@" + cluster.sqlAddresses().get(node) + "/capstan",
                 "--csv",
@@ -135,7 +135,7 @@ class PortsIT {
     }
 
     private static String capstan(int node, String words) {
-        return StoredFolderIT.output(
+        return PortRequests.output(
                 (words + " --deadline 60 --server " + cluster.entries().get(node).address())
                         .split(" ", -1));
     }

@@ -1,10 +1,8 @@
 package io.capstan.acceptance.start;
 
+import static io.capstan.acceptance.start.PortRequests.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.cli.Capstan;
-import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.Terminal;
 import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
@@ -23,8 +21,6 @@ import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -131,15 +127,6 @@ class StoredFolderIT {
         Path file = folder.resolve(table + ".jsonl");
         output("kv", "export", file.toString(), "--table", table, "--server", "127.0.0.1:" + port);
         return Files.readAllLines(file);
-    }
-
-    static String output(String... command) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        Terminal terminal =
-                new Terminal(new PrintWriter(out, true), new PrintWriter(err, true), false);
-        assertThat(Capstan.run(terminal, command)).as(err.toString()).isEqualTo(ExitCode.OK);
-        return out.toString();
     }
 
     private NodeSettings settings(int port) {
