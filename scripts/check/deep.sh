@@ -41,19 +41,24 @@ format format
 END
 }
 
-# The tests of the package `live`, where FullDiskIT is the stage full-disk, and the scripts that no other sources.
+# The tests of the package `live`, where FullDiskIT is the stage full-disk, the scripts that no other sources, and each
+# run of VerifyCardsIT.
 live_stages() {
     local name
-    for name in $(basename -s .java testing/acceptance/src/test/java/io/capstan/acceptance/live/*IT.java); do
+    for name in $(basename -s .java testing/acceptance/src/test/java/io/capstan/acceptance/live/*IT.java | grep -vx VerifyCardsIT); do
         echo "$(sed 's/IT$//; s/\(.\)\([A-Z]\)/\1-\2/g' <<<"$name" | tr '[:upper:]' '[:lower:]') live_tests live/$name"
     done
-    for name in $(basename -s .sh scripts/live/*.sh | grep -vxE 'cluster|pgbench|verdicts|verify-cards'); do
+    for name in $(basename -s .sh scripts/live/*.sh | grep -vxE 'cluster|pgbench'); do
         echo "$name scripts/live/$name.sh"
     done
-    for name in $(scripts/live/verify-cards.sh --list); do echo "cards-$name scripts/live/verify-cards.sh $name"; done
+    while read -r name _; do
+        echo "cards-$name live_tests live/VerifyCardsIT -Dcapstan.card=$name"
+    done <testing/acceptance/src/test/resources/cards.txt
 }
 
-live_tests() { thoroughly with_startup_cache named_tests "$1"; }
+live_tests() { # PATTERN MAVEN-OPTION...
+    thoroughly with_startup_cache run_tests named "$@"
+}
 
 # With the tests that are tagged `deep`, and with ten times as many generated cases.
 thoroughly() { # COMMAND...

@@ -198,13 +198,3 @@ leader_of() {
     done
     echo "$name"
 }
-
-# Every row of FILE whose key ACKED lists is in the table with its value: 0 missing.
-compare() { # TABLE FILE ACKED
-    awk -F'\t' 'NR == FNR { told[$0] = 1; next } ($1 in told)' "$3" "$2" | LC_ALL=C sort >"$work/must"
-    "$capstan" kv scan --server "$servers" --table "$1" | LC_ALL=C sort >"$work/there" || return 1
-    local missing
-    missing=$(LC_ALL=C comm -23 "$work/must" "$work/there" | wc -l)
-    said "acknowledged $(wc -l <"$work/must"), there $(wc -l <"$work/there"), missing or wrong $missing"
-    [ "$missing" -eq 0 ]
-}

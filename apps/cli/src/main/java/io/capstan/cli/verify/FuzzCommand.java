@@ -18,7 +18,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// `capstan fuzz`: sends malformed and hostile traffic to the ports of running nodes
-/// (`scripts/live/bad-frames.sh`). The caller checks whether the nodes withstand it. The command
+/// (`BadFramesIT`). The caller checks whether the nodes withstand it. The command
 /// fails if a node is unreachable, or does not refuse an excess with its error code.
 @Command(
         name = "fuzz",

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Saved scenarios in the simulator. `scripts/live/fault-lab.sh` replays them on real nodes.
+/// Saved scenarios in the simulator. `FaultLabIT` replays them on real nodes.
 class ScenarioWriterTest {
     private static final List<LinkSetting> ISOLATED =
             List.of(new LinkSetting("a", "b", true, 0), new LinkSetting("a", "c", true, 0));

@@ -26,6 +26,7 @@ final class Bank {
     private final AtomicInteger lastId = new AtomicInteger();
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final List<Load> clients = new ArrayList<>();
+    private final List<Client> connections = new ArrayList<>();
 
     Bank(int accounts) {
         this.accounts = accounts;
@@ -54,6 +55,7 @@ final class Bank {
     void startClients(int count, SqlLogin login, int pauseMillis, String tolerated) {
         for (int i = 0; i < count; i++) {
             Client client = new Client(login, tolerated);
+            connections.add(client);
             clients.add(login.cluster().closeLater(new Load(pauseMillis, _ -> client.commitOne())));
         }
     }
@@ -67,6 +69,7 @@ final class Bank {
     int stop() {
         clients.forEach(Load::close);
         clients.forEach(Load::stop);
+        connections.forEach(Client::disconnect);
         return acknowledged.size();
     }
 
@@ -111,6 +114,11 @@ final class Bank {
             this.tolerated = tolerated;
         }
 
+        void disconnect() {
+            if (session != null) session.close();
+            session = null;
+        }
+
         void commitOne() {
             for (int tries = 1; ; tries++) {
                 try {
@@ -118,8 +126,7 @@ final class Bank {
                     transfer(session);
                     return;
                 } catch (SqlSession.Failure failure) {
-                    if (session != null) session.close();
-                    session = null;
+                    disconnect();
                     if (tries == MAX_TRIES || !failure.hasState(tolerated)) throw failure;
                     LiveFixture.letPass(100);
                 }

@@ -40,11 +40,16 @@ final class Load implements AutoCloseable {
         within(
                 120,
                 () -> {
-                    if (end.isDone()) end.join();
+                    requireNoFailure();
                     assertThat(completed())
                             .as("completed operations")
                             .isGreaterThanOrEqualTo(wanted);
                 });
+    }
+
+    /// Its exception is no [AssertionError], so it ends a wait of `Retries`.
+    void requireNoFailure() {
+        if (end.isDone()) end.join();
     }
 
     Throwable awaitFailure() {

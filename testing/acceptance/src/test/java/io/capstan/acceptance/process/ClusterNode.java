@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,6 +31,7 @@ public final class ClusterNode extends NodeProcess implements Commands {
     private final ProcessCluster cluster;
     private final int number;
     private Address address;
+    private OptionalInt adminPort = OptionalInt.empty();
     private Release release = Release.CURRENT;
     private List<String> jvmOptions = List.of();
     private Optional<SmallDisk> disk = Optional.empty();
@@ -54,7 +56,7 @@ public final class ClusterNode extends NodeProcess implements Commands {
     }
 
     public Address adminAddress() {
-        return new Address(address.host(), LocalPorts.adminOf(address.port()));
+        return new Address(address.host(), adminPort.orElse(LocalPorts.adminOf(address.port())));
     }
 
     /// The address that the line `ready` gives for a port such as `sql` or `etcd`.
@@ -64,9 +66,13 @@ public final class ClusterNode extends NodeProcess implements Commands {
         return Address.parse(field.group(1));
     }
 
-    /// This and the next four methods take effect with the next start.
+    /// This and the next five methods take effect with the next start.
     public void useAddress(Address other) {
         address = other;
+    }
+
+    public void useOtherAdminPort() {
+        adminPort = OptionalInt.of(cluster.sparePort(number));
     }
 
     public void useRelease(Release other) {
@@ -94,6 +100,7 @@ public final class ClusterNode extends NodeProcess implements Commands {
         words.addAll(keptOptions);
         words.addAll(cluster.certificateOptions());
         words.addAll(List.of(options));
+        if (adminPort.isPresent()) words.addAll(List.of("--admin", adminAddress().toString()));
         if (!words.contains("--data")) words.addAll(List.of("--data", data().toString()));
         if (cluster.host(number).isPresent() && !words.contains("--certs")) words.add("--insecure");
         ProcessBuilder builder = cluster.builder(number, release, jvmOptions, words);
@@ -197,8 +204,7 @@ public final class ClusterNode extends NodeProcess implements Commands {
     /// The admin port's whole response for a path such as `/metrics`, from its status line on.
     public String admin(String path) {
         try (Socket socket = newSocket()) {
-            socket.connect(
-                    new InetSocketAddress(address.host(), LocalPorts.adminOf(address.port())));
+            socket.connect(new InetSocketAddress(address.host(), adminAddress().port()));
             socket.setSoTimeout(TIMEOUT_SECONDS * 1_000);
             String request = "GET " + path + " HTTP/1.0\r\nHost: " + address.host() + "\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));

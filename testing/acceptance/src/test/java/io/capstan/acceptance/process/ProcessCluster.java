@@ -59,7 +59,7 @@ public final class ProcessCluster implements AutoCloseable {
                     + " -Dio.netty.machineId=02:00:00:00:00:01";
 
     private final Path folder;
-    private final List<Integer> ports = LocalPorts.free(MAX_NODES);
+    private final List<Integer> ports = LocalPorts.free(2 * MAX_NODES);
     private final Map<Integer, ClusterNode> nodes = new TreeMap<>();
     private final List<NodeProcess> processes = new ArrayList<>();
     private final List<String> jvmOptions = new ArrayList<>(QUICK_JVM);
@@ -108,6 +108,11 @@ public final class ProcessCluster implements AutoCloseable {
         return host(number)
                 .map(host -> new Address(host.address(), LocalPorts.NATIVE))
                 .orElseGet(() -> new Address("127.0.0.1", ports.get(number - 1)));
+    }
+
+    /// A free port that is none of any node's default ports.
+    int sparePort(int number) {
+        return ports.get(MAX_NODES + number - 1);
     }
 
     /// For all processes that start later.
