@@ -38,7 +38,7 @@ final class AllProtocolsOperatedIT extends LiveFixture {
     @Step(2)
     void twoTablesChangeToPaxos() {
         for (String table : List.of("dynamodb.boxes", "etcd.keys"))
-            n2.succeeds("table alter --replication paxos", table);
+            n2.succeeds("table alter --replication paxos --deadline 60", table);
         writers.awaitWritesOfAll();
     }
 
@@ -65,7 +65,7 @@ final class AllProtocolsOperatedIT extends LiveFixture {
     void aNewClusterGetsEveryRowFromBeforeTheBackup() {
         eraseCluster();
         found(3, Gateways.optionsIn(cluster));
-        n1.succeeds("backup restore", file("backups"));
+        n1.succeeds("backup restore --deadline 60", file("backups"));
         // CQL refuses queries until it has built its index anew, and DynamoDB's index may lag.
         within(120, () -> writers.assertStored(beforeBackup, n2));
     }

@@ -22,11 +22,10 @@ final class BackupBankIT extends LiveFixture {
         bank.awaitMore(scaled(2, 25));
     }
 
-    /// At full size the command's heap is smaller than the rows. It waits for a dead replica until
-    /// its deadline, so that is the usual one.
+    /// At full size the command's heap is smaller than the rows.
     private RunningCommand backup(String line, Object... more) {
         return n1.with(more)
-                .command("backup " + line, file("backups"), "--deadline", 10)
+                .command("backup " + line, file("backups"))
                 .spawn("-Xmx64m");
     }
 

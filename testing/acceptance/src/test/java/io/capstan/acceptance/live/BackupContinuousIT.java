@@ -85,8 +85,16 @@ final class BackupContinuousIT extends LiveFixture {
         awaitLog();
         start(runner);
         SqlSession beats = sql.in("later").open();
-        repeat(100, _ -> within(30, () -> beats.run("insert into beats default values")));
+        repeat(100, _ -> beat(beats));
         awaitLog();
+    }
+
+    private static void beat(SqlSession session) {
+        try {
+            session.run("insert into beats default values");
+        } catch (SqlSession.Failure failure) {
+            if (!failure.hasState(Bank.CONFLICTS)) throw failure;
+        }
     }
 
     @Step(3)

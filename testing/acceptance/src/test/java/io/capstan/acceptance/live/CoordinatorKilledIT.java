@@ -20,8 +20,8 @@ final class CoordinatorKilledIT extends LiveFixture {
     void connectTheOtherClient() {
         cluster.addJvmOption("-Dcapstan.links=" + file("links"));
         found(3);
-        createTable("debits", "--shards 1");
-        createTable("credits", "--shards 1");
+        createTable("debits", "--shards 1 --deadline 60");
+        createTable("credits", "--shards 1 --deadline 60");
         other = n1.asContact().command("kv txn").spawn();
     }
 
@@ -42,7 +42,7 @@ final class CoordinatorKilledIT extends LiveFixture {
         start(coordinator);
         awaitLeaders();
         RunningCommand victim =
-                coordinator.asContact().command("kv txn --deadline 10 --commit", protocol).spawn();
+                coordinator.asContact().command("kv txn --commit", protocol).spawn();
         transfer(victim);
         transfer(other);
         RunningCommand watcher = n2.asContact().command("txn list --watch").spawn();
@@ -60,7 +60,7 @@ final class CoordinatorKilledIT extends LiveFixture {
                 });
         watcher.await(" waiting .*" + id);
         watcher.kill();
-        n1.prints("txn show", id).startsWith("not committed");
+        n1.prints("txn show --deadline 60", id).startsWith("not committed");
         assertThat(millis).isLessThanOrEqualTo(LIMIT_MILLIS);
     }
 

@@ -39,7 +39,7 @@ final class CrdtsIT extends LiveFixture {
         for (String table : List.of("q", "m"))
             n1.succeeds("crdt remove ann sql --field tags --table", table);
         kill(n2);
-        n1.succeeds("crdt increment likes 5 --id both --table m --deadline 10");
+        n1.succeeds("crdt increment likes 5 --id both --table m");
         kill(n1);
         start(n2, n3);
         n3.succeeds("crdt increment likes 5 --id both --table m");

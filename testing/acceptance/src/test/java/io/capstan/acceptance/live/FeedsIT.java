@@ -1,6 +1,5 @@
 package io.capstan.acceptance.live;
 
-import static io.capstan.acceptance.Retries.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.process.ClusterNode;
@@ -22,7 +21,7 @@ final class FeedsIT extends LiveFixture {
     @BeforeAll
     void startTheClient() {
         found(3);
-        createTable("events", "--shards 1");
+        createTable("events", "--deadline 60 --shards 1");
         program = ClientProgram.compile(cluster, "FeedClient", Release.CURRENT.classPath());
         client = program.start();
     }
@@ -40,7 +39,7 @@ final class FeedsIT extends LiveFixture {
     @Step(1)
     void aReaderResumesThroughASplitAndTheDeathOfTheLeader() {
         client.type("events 0 100 resumes").await("^begun");
-        within(10, () -> capstan.succeeds("shard split", shardsOf("events").getFirst()));
+        capstan.succeedsAsProcess("shard split --deadline 60", shardsOf("events").getFirst());
         ClusterNode leader = leaderOf("events");
         kill(leader);
         letPass(SECONDS * 1000L);
@@ -68,7 +67,7 @@ final class FeedsIT extends LiveFixture {
 
     @Step(3)
     void aTableOfManyShardsDeliversEverything() {
-        createTable("many", "--shards " + scaled(50, 1000));
+        createTable("many", "--deadline 60 --shards " + scaled(50, 1000));
         awaitLeaders();
         round("many " + scaled(3, 10) + " 200 follows");
     }

@@ -39,11 +39,11 @@ final class FlippedByteIT extends LiveFixture {
 
     @Step(2)
     void itsReplicasAreReplacedSoThatAnotherNodeMayFail() {
-        within(120, () -> capstan.succeeds("status"));
+        within(100, () -> capstan.succeeds("status"));
         kill(n1);
         tables.forEach(ImportedTable::assertNothingIsLost);
         start(n1);
         tables.forEach(ImportedTable::assertReplicasBecomeEqual);
-        within(10, () -> capstan.succeeds("status"));
+        capstan.succeedsAsProcess("status");
     }
 }

@@ -20,7 +20,7 @@ final class FullHeapIT extends LiveFixture {
                 table.importOf(
                                 Rows.of(rows, _ -> "x".repeat(valueBytes)),
                                 capstan,
-                                "--in-flight 256 --deadline 10")
+                                "--in-flight 256")
                         .start();
         within(120, () -> assertThat(n1.isAlive()).as("n1 runs").isFalse());
         assertThat(n1.log()).contains("out of memory with a heap of");

@@ -17,7 +17,7 @@ final class IdleShardsIT extends LiveFixture {
     void letTheShardsRest() {
         cluster.addJvmOption("-Xmx512m");
         found(3);
-        table = createTable("many", "--shards " + scaled(100, 1000));
+        table = createTable("many", "--deadline 60 --shards " + scaled(100, 1000));
         awaitLeaders();
         letPass(20_000);
     }

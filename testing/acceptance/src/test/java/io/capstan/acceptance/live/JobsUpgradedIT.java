@@ -123,7 +123,7 @@ final class JobsUpgradedIT extends LiveFixture {
                         "shard merge ranges --at m",
                         "shard move s1 --leader --to " + node,
                         "directory move tenants acme --to " + node))
-            commands.prints(command + " --deadline 10");
+            commands.prints(command);
     }
 
     private void leaveGarbage() {

@@ -23,7 +23,7 @@ final class LeadersDieIT extends LiveFixture {
                 words.importOf(
                                 Rows.text(20 * ROWS_PER_SECOND),
                                 capstan,
-                                "--deadline 10 --rate " + ROWS_PER_SECOND)
+                                "--rate " + ROWS_PER_SECOND)
                         .start();
         for (int i = 0; i < scaled(2, 5); i++) {
             letPass(2000);

@@ -9,13 +9,10 @@ import io.capstan.acceptance.process.Commands;
 import io.capstan.acceptance.process.ProcessCluster;
 import io.capstan.acceptance.process.ProcessTest;
 import io.capstan.acceptance.process.Release;
-import io.capstan.acceptance.process.RunningCommand;
-import io.capstan.cli.common.ExitCode;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -130,8 +127,7 @@ abstract class LiveFixture {
     final void awaitLeaders() {
         for (ClusterNode node : cluster.members())
             if (node.isAlive())
-                within(
-                        90,
+                within(30,
                         () -> assertThat(node.admin("/readyz")).containsPattern("^HTTP/... 200"));
     }
 
@@ -164,21 +160,14 @@ abstract class LiveFixture {
     }
 
     final ImportedTable createTable(String name, String options) {
-        RunningCommand creation = capstan.command("table create " + name + " " + options).start();
-        // A client that has asked a second node meanwhile does not know which attempt has won.
-        if (creation.result().exitCode() == ExitCode.UNKNOWN) capstan.succeeds("table show", name);
-        else creation.succeeds();
+        n1.succeeds("table create " + name + " " + options);
         return new ImportedTable(cluster, name);
     }
 
     final ClientBuilder clientBuilder() {
-        ClientBuilder builder = CapstanClient.builder().deadline(Duration.ofMinutes(1));
+        ClientBuilder builder = CapstanClient.builder();
         cluster.members().forEach(node -> builder.contact(node.address()));
         return builder;
-    }
-
-    final CapstanClient newClient() {
-        return cluster.closeLater(clientBuilder().build());
     }
 
     final void createUserWithPassword(String name) {

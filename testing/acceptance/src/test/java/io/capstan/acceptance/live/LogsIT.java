@@ -22,7 +22,7 @@ final class LogsIT extends LiveFixture {
         n3.useJvmOptions("-Dcapstan.clock.offset_millis=-200");
         found(3);
         n1.useJvmOptions();
-        createTable("orders", "--shards 1");
+        createTable("orders", "--shards 1 --deadline 60");
     }
 
     @Step(1)
@@ -31,11 +31,8 @@ final class LogsIT extends LiveFixture {
             String trace =
                     firstMatch(
                             "[0-9a-f]{32}",
-                            node.succeeds("kv put a b --table orders --trace").actual());
-            within(
-                    5,
-                    () ->
-                            assertThat(n2.output("logs --trace", trace))
+                            node.succeeds("kv put a b --table orders --trace --deadline 60").actual());
+            assertThat(n2.command("logs --trace", trace).spawn().output())
                                     .containsPattern(
                                             "^\\S* DEBUG " + node.name() + "  received the request")
                                     .containsSubsequence(
@@ -43,21 +40,21 @@ final class LogsIT extends LiveFixture {
                                             "learned of",
                                             "committed",
                                             "sent the outcome",
-                                            "received the outcome"));
+                                            "received the outcome");
         }
     }
 
     @Step(2)
     void readingThemNeedsAGrant() {
         createUserWithPassword("ann");
-        within(5, () -> n1.as("ann").fails("logs").contains("lacks the privilege read on system"));
+        n1.as("ann").command("logs").spawn().fails().contains("lacks the privilege read on system");
         n1.succeeds("grant read --table system --to ann");
     }
 
     @Step(3)
     void followingNeitherLosesNorRepeatsALine() {
         RunningCommand follower =
-                n1.asContact().as("ann").command("logs --follow --json --deadline 10").spawn();
+                n1.asContact().as("ann").command("logs --follow --json").spawn();
         restartCrashJoinAndFreeze(follower);
         List<String> logged = matches(EVENT, n1.wholeLog());
         assertThat(logged).isNotEmpty();

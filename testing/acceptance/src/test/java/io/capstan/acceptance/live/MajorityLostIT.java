@@ -63,7 +63,7 @@ final class MajorityLostIT extends LiveFixture {
         n1.succeeds("table alter words --replicas 3");
         n1.succeeds("table alter sql.capstan --replicas 3");
         within(300, () -> n1.succeeds("shard verify carts"));
-        within(10, () -> n1.succeeds("status"));
+        n1.succeedsAsProcess("status");
         kill(n1);
         words.assertNothingIsLost();
         carts.assertNothingIsLost();

@@ -22,6 +22,7 @@ final class MemoryTablesIT extends LiveFixture {
     @Step(1)
     void itsCardWarnsAndItsLimitsAreNamed() {
         found(3);
+        capstan = capstan.with("--deadline", 60);
         capstan.succeeds("table create cache --durability memory --max-bytes 2MiB --shards 2")
                 .contains("LOSES ALL ROWS");
         capstan.fails("table create huge --durability memory --max-bytes 1TiB")

@@ -38,7 +38,7 @@ final class MixedVersionsIT extends LiveFixture {
 
     /// A chunk that fails must succeed when it is sent again.
     private void importChunk(ImportedTable table, Rows chunk) {
-        Invocation command = table.importOf(chunk, old, "--deadline 10 --rate " + scaled(20, 500));
+        Invocation command = table.importOf(chunk, old, "--rate " + scaled(20, 500));
         if (command.start().result().exitCode() != 0) command.start().succeeds();
     }
 
@@ -64,7 +64,7 @@ final class MixedVersionsIT extends LiveFixture {
     @Step(3)
     void theVersionIsRaisedOnlyAfterTheLastNode() {
         replace(Release.CURRENT, n1, n2);
-        capstan.fails("upgrade finish --deadline 10").contains("n3");
+        capstan.fails("upgrade finish").contains("n3");
         replace(Release.CURRENT, n3);
         capstan.succeeds("upgrade finish");
     }

@@ -17,8 +17,7 @@ final class MultiPrimaryIT extends LiveFixture {
     }
 
     private static void awaitExactlyTheMissedRows(ClusterNode node) {
-        within(
-                60,
+        within(50,
                 () ->
                         assertThat(
                                         node.output("kv scan --table many --consistency eventual")
@@ -78,7 +77,7 @@ final class MultiPrimaryIT extends LiveFixture {
     void aNodeThatRestartsAloneAcceptsWrites() {
         kill(n1, n2, n3);
         start(n3);
-        n3.succeeds("kv put bob bread --table carts --deadline 10 --session", file("bob"));
+        n3.succeeds("kv put bob bread --table carts --session", file("bob"));
         assertThat(readInSession(n3, "bob")).isEqualTo("bread");
         assertThat(n3.sql().run("set capstan.consistency = 'eventual'", "select body from notes"))
                 .contains("pears");

@@ -23,12 +23,12 @@ final class NodeAloneIT extends LiveFixture {
     }
 
     private static String read(ClusterNode node, String key) {
-        return node.output("kv get --table carts --deadline 10", key);
+        return node.output("kv get --table carts", key);
     }
 
     @Step(1)
     void aTableThatNeedsOneReplicaWorksOnBothSides() {
-        within(30, () -> n3.succeeds("kv put pear three --table carts --deadline 10"));
+        within(30, () -> n3.succeeds("kv put pear three --table carts"));
         assertThat(read(n3, "pear")).isEqualTo("three");
         assertThat(read(n3, "apple")).isEqualTo("one");
         n1.succeeds("kv put plum two --table carts");
@@ -37,7 +37,7 @@ final class NodeAloneIT extends LiveFixture {
 
     @Step(2)
     void aTableThatNeedsAMajorityRefusesOnlyOnTheSmallerSide() {
-        n3.fails("kv get pear --table votes --deadline 10").contains("CAP-1102");
+        n3.fails("kv get pear --table votes").contains("CAP-1102");
         n2.succeeds("kv put pear yes --table votes");
     }
 

@@ -54,7 +54,7 @@ final class OverwritesIT extends LiveFixture {
         kill(n1);
         assertThat(millisOf(() -> start(n1)))
                 .as("milliseconds, on an idle machine")
-                .isLessThanOrEqualTo(scaled(15_000, 5_000));
+                .isLessThanOrEqualTo(5_000);
         awaitLeaders();
         hot.assertReplicasBecomeEqual();
     }

@@ -1,6 +1,5 @@
 package io.capstan.acceptance.live;
 
-import static io.capstan.acceptance.Retries.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.process.ClusterNode;
@@ -13,7 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 final class PbftIT extends LiveFixture {
     private void assertSurvivesItsPrimary(String value) {
         kill(leaderOf("ledger"));
-        capstan.succeeds("kv put --table ledger bob", value);
+        capstan.succeeds("kv put --deadline 60 --table ledger bob", value);
         assertThat(capstan.output("kv get bob --table ledger")).isEqualTo(value);
         capstan.prints("status")
                 .contains("ledger")
@@ -24,15 +23,11 @@ final class PbftIT extends LiveFixture {
     void rowsAndScansWork() {
         found(3);
         start(n4);
-        within(10, () -> createTable("ledger", "--replication pbft --replicas 4 --shards 2"));
+        n1.succeedsAsProcess("table create ledger --replication pbft --replicas 4 --shards 2");
         capstan.succeeds("kv put ann 10 --table ledger");
         n2.succeeds("kv put bob 20 --table ledger");
         capstan.succeeds("kv get ann --table ledger").contains("10");
-        within(
-                5,
-                () ->
-                        n4.succeeds("kv get bob --table ledger --consistency eventual")
-                                .contains("20"));
+        n4.succeedsAsProcess("kv get bob --table ledger --consistency eventual").contains("20");
         capstan.succeeds("kv scan --table ledger").contains("bob");
     }
 
@@ -71,7 +66,7 @@ final class PbftIT extends LiveFixture {
         assertThat(n2.sql().run("select body from notes where id = 1")).isEqualTo("pears");
         createUserWithPassword("ann");
         n1.succeeds("grant read --table ledger --to ann");
-        within(5, () -> capstan.as("ann").succeeds("kv get bob --table ledger").contains("30"));
+        capstan.as("ann").succeedsAsProcess("kv get bob --table ledger").contains("30");
         capstan.as("ann")
                 .fails("kv put bob 0 --table ledger")
                 .contains("lacks the privilege write");

@@ -36,7 +36,7 @@ final class PlannedChangesIT extends LiveFixture {
     }
 
     private void moveLeadersTo(ClusterNode node) {
-        for (String line : matches("^s\\d.*", n1.output("shard list sql.capstan"))) {
+        for (String line : matches("^s\\d.*", n1.output("shard list sql.capstan --deadline 60"))) {
             String[] columns = line.split(" +", -1);
             if (!columns[3].equals(node.name()))
                 n1.succeeds("shard move --leader", columns[0], "--to", node.name());

@@ -175,7 +175,7 @@ final class ProtocolsIT extends LiveFixture {
                 .containsPattern("may have lost rows: async, .*multi");
         awaitRows(n5.sql(), 202, TABLES);
         awaitLeaders();
-        within(10, () -> n5.succeeds("status").contains("may fail"));
+        n5.succeedsAsProcess("status").contains("may fail");
     }
 
     @Step(9)

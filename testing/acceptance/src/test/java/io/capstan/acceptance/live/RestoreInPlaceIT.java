@@ -1,6 +1,5 @@
 package io.capstan.acceptance.live;
 
-import static io.capstan.acceptance.Retries.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -98,8 +97,8 @@ final class RestoreInPlaceIT extends LiveFixture {
         postgres.run(
                 "alter database shop rename to shop_old", "alter database copy rename to shop");
         crashAndRestart(n1);
-        // Just after its start, the node may end a session of a renamed database with 57P01.
-        within(10, () -> assertSoundWith(ROWS));
+        awaitLeaders();
+        assertSoundWith(ROWS);
         capstan.as("ann").succeeds("sql check --database shop");
         capstan.as("ann").fails("sql check --database shop_old");
     }

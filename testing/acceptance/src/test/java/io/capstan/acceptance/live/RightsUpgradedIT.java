@@ -1,6 +1,5 @@
 package io.capstan.acceptance.live;
 
-import static io.capstan.acceptance.Retries.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.process.ClusterNode;
@@ -128,12 +127,7 @@ final class RightsUpgradedIT extends LiveFixture {
         fresh.as("ann").fails("table shop.items").contains("permission denied for schema");
         String before = fresh.run("select resolved from capstan_changes('cards', 'now')");
         fresh.run("update cards set v = 'masked'; grant select on cards to ann");
-        within(
-                10,
-                () ->
-                        n1.as("ann")
-                                .succeeds("feed cards --database fresh --scan --until now")
-                                .contains("masked"));
+        n1.as("ann").succeeds("feed cards --database fresh --scan --until now").contains("masked");
         n1.as("ann")
                 .fails("feed cards --database fresh --until now --from", before)
                 .contains("ever since");

@@ -9,6 +9,7 @@ import io.capstan.acceptance.process.RunningCommand;
 import io.capstan.acceptance.process.SqlLogin;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,7 @@ final class RollingUpgradeIT extends LiveFixture {
         bank.create(n1.sql());
         startImport(createTable("words", "--shards 3"));
         startImport(createTable("carts", "--shards 3 " + QUORUM));
-        Table words = newClient().table("words");
+        Table words = cluster.closeLater(clientBuilder().deadline(Duration.ofMinutes(1)).build()).table("words");
         counter = repeat(50, n -> count(words, n));
         for (ClusterNode node : cluster.members())
             bank.startClients(1, node.sql(), scaled(200, 20), TOLERATED);
@@ -43,7 +44,7 @@ final class RollingUpgradeIT extends LiveFixture {
         int rate = scaled(30, 500);
         tables.add(table);
         imports.add(
-                table.importOf(Rows.text(rate * 1200), capstan.of(Release.V0_4), "--rate " + rate)
+                table.importOf(Rows.text(rate * 1200), capstan.of(Release.V0_4), "--deadline 60 --rate " + rate)
                         .spawn());
     }
 
@@ -85,7 +86,7 @@ final class RollingUpgradeIT extends LiveFixture {
 
     @Step(2)
     void theVersionIsNotRaisedWhileANodeIsOld() {
-        capstan.fails("upgrade finish --deadline 10").contains("n3");
+        capstan.fails("upgrade finish").contains("n3");
     }
 
     @Step(3)

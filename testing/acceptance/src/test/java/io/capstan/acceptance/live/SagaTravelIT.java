@@ -37,11 +37,11 @@ final class SagaTravelIT extends LiveFixture {
                 TravelServices.NAMES.stream()
                         .map(services::address)
                         .collect(Collectors.joining(",")));
-        createTable("miles", "--shards 1");
+        createTable("miles", "--shards 1 --deadline 60");
         sql = n1.sql().open();
         sql.run(
                 "CREATE TABLE trips (id text PRIMARY KEY, traveller text, state text, flight text, hotel text)");
-        keyLocks = n1.asContact().command("kv txn --table miles").spawn();
+        keyLocks = n1.asContact().command("kv txn --deadline 60 --table miles").spawn();
     }
 
     @Step(1)
@@ -64,7 +64,7 @@ final class SagaTravelIT extends LiveFixture {
     private void assertRefused(String right, String wrong, String inLine, String reason) {
         String text = services.saga().replace(right, wrong);
         long line = text.lines().takeWhile(each -> !each.contains(inLine)).count() + 1;
-        n1.command("saga run --input traveller=x --input city=Rome", write("bad.yaml", text))
+        n1.command("saga run --deadline 60 --input traveller=x --input city=Rome", write("bad.yaml", text))
                 .start()
                 .endsWith(1)
                 .containsSubsequence("bad.yaml:" + line + ": ", reason);
@@ -107,7 +107,7 @@ final class SagaTravelIT extends LiveFixture {
     private RunningCommand run(String saga, int price) {
         ClusterNode node = runs++ % 2 == 0 ? n2 : n3;
         return node.command(
-                        "saga run --id %1$s --input traveller=%1$s --input city=Lisbon --input price=%2$d"
+                        "saga run --deadline 60 --id %1$s --input traveller=%1$s --input city=Lisbon --input price=%2$d"
                                 .formatted(saga, price),
                         write("travel.yaml", services.saga()))
                 .spawn();
@@ -134,7 +134,7 @@ final class SagaTravelIT extends LiveFixture {
     }
 
     private Map<String, Object> awaitEnd(String saga, int exitCode, String state) {
-        RunningCommand show = n1.command("saga show --wait --json", saga).start();
+        RunningCommand show = n1.command("saga show --deadline 60 --wait --json", saga).start();
         show.endsWith(exitCode);
         return assertThat(JsonFields.fields(show.out())).containsEntry("state", state).actual();
     }
@@ -171,7 +171,7 @@ final class SagaTravelIT extends LiveFixture {
                 assertThat(services.bookings(service, saga, "state")).containsExactly("cancelled");
             assertThat(services.bookings("payment", saga, "state")).isEmpty();
             assertThat(trip(saga, "state")).isEqualTo("cancelled");
-            n1.succeeds("kv scan --table miles").doesNotContain(saga);
+            n1.succeeds("kv scan --deadline 60 --table miles").doesNotContain(saga);
         }
         assertThat(sql.rows("TABLE trips")).as("no refused file has run a step").hasSize(runs);
     }
@@ -195,14 +195,14 @@ final class SagaTravelIT extends LiveFixture {
                             transaction: [require: {table: miles, key: "gate/${saga.id}", exists: true}]
                         """);
         for (String id : List.of("resumed", "skipped"))
-            n2.command("saga run --id", id, file).start().endsWith(4).contains("paused");
-        n3.command("saga compensate resumed").start().endsWith(1).contains("pivot");
+            n2.command("saga run --deadline 60 --id", id, file).start().endsWith(4).contains("paused");
+        n3.command("saga compensate --deadline 60 resumed").start().endsWith(1).contains("pivot");
         kill(n2);
-        n1.succeeds("kv put gate/resumed open --table miles");
-        n3.succeeds("saga resume resumed").contains("resumed");
-        n1.succeeds("saga show resumed --wait").contains("done");
-        n3.succeeds("saga resume --skip skipped").contains("skipped");
-        n1.succeeds("saga show skipped --wait").contains("done");
+        n1.succeeds("kv put --deadline 60 gate/resumed open --table miles");
+        n3.succeeds("saga resume --deadline 60 resumed").contains("resumed");
+        n1.succeeds("saga show --deadline 60 resumed --wait").contains("done");
+        n3.succeeds("saga resume --deadline 60 --skip skipped").contains("skipped");
+        n1.succeeds("saga show --deadline 60 skipped --wait").contains("done");
     }
 
     @Step(7)
@@ -220,11 +220,11 @@ final class SagaTravelIT extends LiveFixture {
                             sql: DELETE FROM trips WHERE id = 'none'
                         """);
         lockTrips();
-        n1.succeeds("saga run --id waiting --no-wait", file).contains("waiting");
+        n1.succeeds("saga run --deadline 60 --id waiting --no-wait", file).contains("waiting");
         within(60, () -> n1.succeeds("kv get in/waiting --table miles"));
-        n3.succeeds("saga compensate waiting").contains("waiting");
+        n3.succeeds("saga compensate --deadline 60 waiting").contains("waiting");
         sql.run("ROLLBACK");
-        n3.command("saga show waiting --wait").start().endsWith(3).contains("cancelled");
+        n3.command("saga show --deadline 60 waiting --wait").start().endsWith(3).contains("cancelled");
         n1.fails("kv get in/waiting --table miles");
     }
 }

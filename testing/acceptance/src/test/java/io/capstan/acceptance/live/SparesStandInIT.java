@@ -47,9 +47,9 @@ final class SparesStandInIT extends LiveFixture {
         within(
                 30,
                 () ->
-                        taker.fails("kv get plum --table carts --replies majority --deadline 10")
+                        taker.fails("kv get plum --table carts --replies majority")
                                 .contains("CAP-1102"));
-        taker.fails("kv put plum one --table carts --replies majority --deadline 10");
+        taker.fails("kv put plum one --table carts --replies majority");
     }
 
     @Step(3)

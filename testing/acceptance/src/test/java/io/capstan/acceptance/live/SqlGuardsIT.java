@@ -120,8 +120,7 @@ final class SqlGuardsIT extends LiveFixture {
     @Test
     void anEndlessLoopIsCancelled() {
         var loop = inBackground(() -> owner.fails("DO 'BEGIN LOOP END LOOP; END'"));
-        within(
-                20,
+        within(10,
                 () ->
                         assertThat(
                                         owner.run(

@@ -37,7 +37,7 @@ final class SqlSurvivorIT extends LiveFixture {
         within(
                 60,
                 () ->
-                        survivor.prints("status --json --deadline 10")
+                        survivor.prints("status --json")
                                 .contains("\"leader\":\"none\"")
                                 .doesNotContainPattern("\"leader\":\"n\\d"));
     }

@@ -36,8 +36,7 @@ final class TableAlteredIT extends LiveFixture {
                                                 Rows.text(
                                                         written.get(),
                                                         written.addAndGet(CHUNK_ROWS)),
-                                                n1,
-                                                "")
+                                                n1, "--deadline 60")
                                         .start()
                                         .succeeds());
         n1.succeeds("table alter " + options, table.name());

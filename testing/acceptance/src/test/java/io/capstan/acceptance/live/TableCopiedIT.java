@@ -1,6 +1,5 @@
 package io.capstan.acceptance.live;
 
-import static io.capstan.acceptance.Retries.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.process.RunningCommand;
@@ -44,7 +43,8 @@ final class TableCopiedIT extends LiveFixture {
     }
 
     private List<String> userShards() {
-        return matches("\"table\":\"(?!system\"|sql\\.).*", n1.output("shard list --json"));
+        String shards = n1.command("shard list --json").spawn().output();
+return matches("\"table\":\"(?!system\"|sql\\.).*", shards);
     }
 
     @Step(1)
@@ -62,7 +62,7 @@ final class TableCopiedIT extends LiveFixture {
         n1.succeeds("job pause", job);
         assertThat(matches("^.*orders", n1.output("table list"))).hasSize(1);
         n1.succeeds("shard list");
-        within(10, () -> n1.succeeds("status"));
+        n1.succeedsAsProcess("status");
         alter("--version-age 1h").fails().contains("is being copied");
         n1.succeeds("backup create", file("paused"));
         n1.succeeds("job cancel", job);
@@ -107,7 +107,7 @@ final class TableCopiedIT extends LiveFixture {
         copy.await(JOB);
         n1.succeeds("table drop orders");
         copy.fails();
-        within(5, () -> assertThat(userShards()).isEmpty());
+        assertThat(userShards()).isEmpty();
     }
 
     @Step(7)

@@ -27,6 +27,12 @@ public interface Commands {
         return command(line, more).start().fails();
     }
 
+    /// Runs it as a process, as a user does. It arrives later than a command of this JVM, which can
+    /// overtake the news of the last change on its way to the other nodes.
+    default AbstractStringAssert<?> succeedsAsProcess(String line, Object... more) {
+        return command(line, more).spawn().succeeds();
+    }
+
     /// For a command that may end in any way.
     default AbstractStringAssert<?> prints(String line, Object... more) {
         return assertThat(command(line, more).start().result().text()).as(line);

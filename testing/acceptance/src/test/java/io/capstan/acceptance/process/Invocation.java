@@ -23,13 +23,8 @@ public record Invocation(ProcessCluster cluster, Release release, List<String> w
                 : with("--user", user, "--password-file", cluster.passwordFile());
     }
 
-    /// The deadline is a minute unless the command has one; `capstan sql` takes none.
     Invocation against(String servers) {
-        Invocation addressed =
-                with("--server", servers).with(cluster.certificateOptions().toArray());
-        return words.contains("--deadline") || words.getFirst().equals("sql")
-                ? addressed
-                : addressed.with("--deadline", 60);
+        return with("--server", servers).with(cluster.certificateOptions().toArray());
     }
 
     /// Starts it in this JVM, unless it is of an earlier release, or is `capstan feed`, which
