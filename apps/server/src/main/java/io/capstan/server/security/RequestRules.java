@@ -455,14 +455,10 @@ final class RequestRules {
         if (id.equals(TableId.SYSTEM)) require(Grant.EVERYTHING);
         Optional<Refusal> replaced = new CopyGate(catalog).replaced(id);
         if (replaced.isPresent()) throw new Denied(replaced.get());
-        return catalog.table(id).orElseThrow(() -> unknown("table " + id, wasAssigned(id)));
+        return catalog.table(id).orElseThrow(() -> unknown("table " + id, !catalog.predates(id)));
     }
 
-    private boolean wasAssigned(TableId id) {
-        return catalog.row(CatalogKeys.NEXT_TABLE)
-                .filter(next -> next.longAt(0) > id.value())
-                .isPresent();
-    }
+    
 
     private static Denied unknown(String what, boolean isDropped) {
         return isDropped

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.client.ClientOptions;
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -118,6 +120,22 @@ class LocalClusterIT {
             }
             assertThat(one.table("t").get(key).map(r -> r.value().longAt(0))).contains(successes);
             assertThat(successes).isEqualTo(60);
+        }
+    }
+
+    @Test
+    void aFallbackDoesNotProveThatATableIsMissing() {
+        ReadOptions any =
+                ReadOptions.at(Consistency.LINEARIZABLE)
+                        .orElse(Consistency.EVENTUAL)
+                        .withDeadline(Duration.ofSeconds(4));
+        try (LocalCluster cluster = start();
+                CapstanClient client = client(cluster)) {
+            createTable(client, Partitioning.HASH);
+            cluster.entries().subList(1, 3).forEach(cluster::stop);
+            assertThatThrownBy(() -> client.table("new", any)).hasMessageContaining("cannot tell");
+            assertThatThrownBy(() -> client.catalog(any).table("new"))
+                    .hasMessageContaining("cannot tell");
         }
     }
 

@@ -169,6 +169,11 @@ public final class Catalog {
         return Optional.ofNullable(entryOf(id));
     }
 
+    /// Whether the id had not been given out at this version. Its table may exist all the same.
+    public boolean predates(TableId table) {
+        return row(CatalogKeys.NEXT_TABLE).map(next -> table.value() >= next.longAt(0)).orElse(true);
+    }
+
     private @Nullable TableEntry entryOf(TableId id) {
         TableEntry table = tablesById.get(id);
         return table != null ? table : hidden.get(id);

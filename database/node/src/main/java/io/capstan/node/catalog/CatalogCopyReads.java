@@ -17,27 +17,33 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// Answers reads of the system table at `eventual` from this node's [Catalog] while no voter of the
-/// system group is alive. Otherwise a client could not find a table whose last replica is here. The
-/// rows have no versions.
+/// system group is alive, or while the node's own replica has applied less than the catalog has, as
+/// after a crash. Otherwise a client could not find a table whose last replica is here. The rows
+/// have no versions.
 ///
 /// A [TableFence] is always read here: its reader must know every step that this node has
 /// confirmed.
-public record CatalogCopyReads(Catalog catalog, Predicate<NodeId> alive) {
+public record CatalogCopyReads(Catalog catalog, Predicate<NodeId> alive, BooleanSupplier isReplicaBehind) {
 
     /// Empty if the request must go to a replica.
     public Optional<NodeOutcome> answer(Request request) {
         if (!request.table().equals(TableId.SYSTEM)
                 || !(request.level() instanceof Consistency.Eventual)
-                || (!readsFences(request)
-                        && (catalog.version() == 0
-                                || hasLiveVoter(catalog.shard(ShardId.SYSTEM).orElseThrow()))))
+                || !(readsFences(request) || standsInForReplicas()))
             return Optional.empty();
         if (request.operation() instanceof Query.Get get) return done(get(get));
         if (request.operation() instanceof Query.Scan scan) return done(scan(scan));
         return Optional.empty();
+    }
+
+    private boolean standsInForReplicas() {
+        return catalog.version() > 0
+                && (isReplicaBehind.getAsBoolean()
+                        || !hasLiveVoter(catalog.shard(ShardId.SYSTEM).orElseThrow()));
     }
 
     private static boolean readsFences(Request request) {

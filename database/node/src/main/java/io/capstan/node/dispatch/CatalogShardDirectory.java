@@ -59,6 +59,11 @@ public record CatalogShardDirectory(Catalog catalog, Runnable fetchCatalog)
     }
 
     @Override
+    public boolean predates(TableId table) {
+        return catalog.predates(table);
+    }
+
+    @Override
     public boolean hasAllShards(TableId table) {
         return catalog.hasAllShards(table);
     }

@@ -123,6 +123,12 @@ public final class RequestDispatcher implements RouterContext {
         participants = new Participants(this, actors, replicas, catalog, reads, emptyEntries);
     }
 
+    /// Whether a replica of the system group runs here that has applied less than the catalog has.
+    boolean isSystemReplicaBehind() {
+        ReplicaSlot<?> system = replicas.running(ShardId.SYSTEM);
+        return system != null && system.store.appliedIndex() < catalog.version();
+    }
+
     public ClientRequests ofClients() {
         return ofClients;
     }

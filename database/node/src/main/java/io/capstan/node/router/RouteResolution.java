@@ -1,13 +1,11 @@
 package io.capstan.node.router;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
@@ -50,11 +48,8 @@ sealed interface RouteResolution {
                     : new Invalid(ofCopy);
         if (!request.shard().isNone()) return resolveShard(request, catalog);
         SortedMap<Bytes, ShardDescriptor> shards = catalog.shardsOf(request.table());
-        // A feed must outlast a node that has not heard of its table yet.
-        if (shards.isEmpty()
-                && request.operation() instanceof FeedPoll
-                && isNewerThan(catalog, request.table()))
-            return resolveRoutingKey(Bytes.EMPTY, request, catalog);
+        if (shards.isEmpty() && catalog.predates(request.table()))
+            return new NotInCatalog(newerTable(request, catalog));
         if (shards.isEmpty()) return new NotInCatalog(unknownTable(request, catalog));
         return switch (request.operation()) {
             case Query.Scan scan -> resolveScan(scan, request, shards, catalog);
@@ -78,11 +73,7 @@ sealed interface RouteResolution {
         };
     }
 
-    private static boolean isNewerThan(Catalog catalog, TableId table) {
-        return catalog.row(CatalogKeys.NEXT_TABLE)
-                .map(next -> table.value() >= next.longAt(0))
-                .orElse(true);
-    }
+    
 
     private static RouteResolution resolveShard(Request request, Catalog catalog) {
         ShardId shard = catalog.successor(request.shard());
@@ -189,6 +180,16 @@ sealed interface RouteResolution {
                         + other
                         + " are in different shards, and a request can use only one shard;"
                         + " split the request");
+    }
+
+    private static Refusal newerTable(Request request, Catalog catalog) {
+        return new Refusal(
+                ErrorCode.SHARD_MOVED,
+                "this node cannot tell whether table "
+                        + request.table()
+                        + " exists: its catalog of version "
+                        + catalog.version()
+                        + " is older; retry, or use another node");
     }
 
     private static Refusal unknownTable(Request request, Catalog catalog) {

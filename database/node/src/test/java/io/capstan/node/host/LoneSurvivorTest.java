@@ -7,7 +7,10 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
+import io.capstan.core.request.Request;
 import io.capstan.core.request.Row;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
@@ -65,6 +68,35 @@ class LoneSurvivorTest {
         cluster.kill("n2");
         assertThat(client.get(cluster.start("n2"), table, "k", Consistency.EVENTUAL))
                 .isEqualTo("v");
+    }
+
+    @Test
+    void itFindsATableThatItsReplicaOfTheCatalogHasNotAppliedAgainAfterACrash() {
+        TestCluster cluster = new TestCluster(3);
+        TestClient client = cluster.client();
+        cluster.awaitCatalog();
+        cluster.node("n2").stallFlushes(true);
+        client.createTable(cluster.node("n1"), "carts", TestCluster.policy(1));
+        cluster.run(Duration.ofMillis(300));
+        cluster.partition("n2");
+        cluster.kill("n2");
+        var get = new Query.Get(List.of(CatalogKeys.table("carts")));
+        Request lookup = client.request(TableId.SYSTEM, Consistency.EVENTUAL, _ -> get);
+        assertThat(TestClient.rows(client.ask(cluster.start("n2"), lookup))).hasSize(1);
+    }
+
+    @Test
+    void itDoesNotDenyATableThatIsNewerThanItsCatalog() {
+        TestCluster cluster = new TestCluster(3);
+        TestClient client = cluster.client();
+        cluster.awaitCatalog();
+        cluster.partition("n3");
+        cluster.run(Duration.ofSeconds(10));
+        TableId table = client.createTable(cluster.node("n1"), "carts", TestCluster.policy(1));
+        assertThat(client.put(cluster.node("n3"), table, "k", "v"))
+                .isInstanceOfSatisfying(
+                        Refusal.class,
+                        refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.SHARD_MOVED));
     }
 
     @Test

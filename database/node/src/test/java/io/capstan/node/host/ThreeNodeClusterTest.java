@@ -8,6 +8,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
@@ -232,9 +233,11 @@ class ThreeNodeClusterTest {
 
     @Test
     void anUnknownTableIsRefused() {
+        TableId dropped = createTable("old");
+        client.administer(n1, ShardId.NONE, new AdminOperation.DropTable("old"));
         createTable("carts");
 
-        NodeOutcome outcome = client.put(n1, new TableId(99), "k", "v");
+        NodeOutcome outcome = client.put(n1, dropped, "k", "v");
 
         assertRefused(outcome, ErrorCode.UNKNOWN_TABLE);
         assertThat(((Refusal) outcome).message()).contains("carts");

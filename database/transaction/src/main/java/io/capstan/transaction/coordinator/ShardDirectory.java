@@ -12,6 +12,11 @@ public interface ShardDirectory {
     /// The table's shards by their first routing key; empty if the table is unknown here.
     SortedMap<Bytes, ShardDescriptor> shardsOf(TableId table);
 
+    /// Whether the table is newer than this catalog, and so may exist although it is unknown here.
+    default boolean predates(TableId table) {
+        return false;
+    }
+
     /// Whether the known shards of the table cover all keys. Every read and commit asks.
     boolean hasAllShards(TableId table);
 

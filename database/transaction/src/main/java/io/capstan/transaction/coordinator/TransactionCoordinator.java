@@ -192,7 +192,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
     private void awaitCatalog(Request request, TableId table, int waitsLeft) {
         directory.refresh();
         if (waitsLeft > 0) calls.after(CATALOG_WAIT_MILLIS, () -> start(request, waitsLeft - 1));
-        else if (!directory.shardsOf(table).isEmpty())
+        else if (!directory.shardsOf(table).isEmpty() || directory.predates(table))
             calls.reply(
                     request,
                     new Refusal(

@@ -179,25 +179,26 @@ public final class CapstanClient implements AutoCloseable {
 
     /// The table of this name, read from the catalog with these options: without a majority only a
     /// weak level is available. Table ids are never reused, so requests to a table that was dropped
-    /// in the meantime are refused; a very new table may not be found.
+    /// in the meantime are refused. A weak level may not find a very new table. If only a fallback
+    /// has answered, and lacks the table, the error is `CAP-1101` instead of `CAP-1301`.
     public Table table(String name, ReadOptions options) {
         return await(tableAsync(name, options));
     }
 
     public CompletionStage<Table> tableAsync(String name, ReadOptions options) {
+        var get = new Query.Get(List.of(CatalogKeys.table(name), CatalogKeys.commitWait(name)));
+        Consistency asked = options.levels(systemTable().defaultLevel()).getFirst();
         return systemTable()
-                .read(
-                        new Query.Get(
-                                List.of(CatalogKeys.table(name), CatalogKeys.commitWait(name))),
-                        options)
-                .thenCompose(done ->
-                        first(done)
-                                .map(row -> open(row, rows(done).size() > 1))
+                .sendWithToken(get, options, SessionToken.NONE)
+                .thenCompose(read ->
+                        first(done(read))
+                                .map(row -> open(row, rows(done(read)).size() > 1))
                                 .map(CompletableFuture::completedStage)
-                                .orElseGet(() -> missing(name, options)));
+                                .orElseGet(() -> missing(name, options, !read.level().equals(asked))));
     }
 
-    private CompletionStage<Table> missing(String name, ReadOptions options) {
+    private CompletionStage<Table> missing(String name, ReadOptions options, boolean isFallback) {
+        if (isFallback) throw NotFoundErrors.table(name, List.of(), true);
         Bytes all = CatalogKeys.TABLES;
         return systemTable()
                 .pageAsync(all, all.prefixEnd(), Query.MAX_ROWS, Bytes.EMPTY, options)
@@ -206,7 +207,7 @@ public final class CapstanClient implements AutoCloseable {
                             name,
                             page.rows().stream()
                                     .map(row -> ClusterCatalog.table(row).name())
-                                    .toList());
+                                    .toList(), false);
                 });
     }
 

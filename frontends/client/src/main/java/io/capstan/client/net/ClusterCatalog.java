@@ -65,14 +65,15 @@ public final class ClusterCatalog {
         return all(CatalogKeys.TABLES, ClusterCatalog::table);
     }
 
-    /// The table of this name; an unknown name is refused with `CAP-1301`.
+    /// The table of this name; an unknown name is refused with `CAP-1301`, or with `CAP-1101` if
+    /// only a fallback level has answered.
     public TableEntry table(String name) {
         List<TableEntry> all = tables();
         return all.stream()
                 .filter(table -> table.name().equals(name))
                 .findFirst()
                 .orElseThrow(() ->
-                        NotFoundErrors.table(name, all.stream().map(TableEntry::name).toList()));
+                        NotFoundErrors.table(name, all.stream().map(TableEntry::name).toList(), fallback));
     }
 
     /// The latest change of the table's policy; empty if it was never altered.

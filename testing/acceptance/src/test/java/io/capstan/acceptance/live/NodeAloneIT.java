@@ -4,6 +4,7 @@ import static io.capstan.acceptance.Retries.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.process.ClusterNode;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 
 /// One of three nodes is cut off, dies, and starts again with nobody to ask.
@@ -15,9 +16,7 @@ final class NodeAloneIT extends LiveFixture {
         createTable("carts", QUORUM + " --read-quorum one --write-quorum one --shards 2");
         createTable("votes", QUORUM + " --shards 1");
         n1.succeeds("kv put apple one --table carts");
-        n3.succeeds("kv get apple --table carts --replies all");
-        // A node that crashes within seconds may not find the newest table on its own.
-        letPass(10_000);
+        n3.succeedsAsProcess("kv get apple --table carts --replies all");
         write("links", n3.address() + " cut\n");
         crashAndRestart(n3);
     }
@@ -42,6 +41,13 @@ final class NodeAloneIT extends LiveFixture {
     }
 
     @Step(3)
+    void theLoneNodeCannotTellWhetherANewerTableExists() {
+        createTable("later", QUORUM + " --shards 1");
+        for (String command : List.of("kv get pear --table later", "table show later"))
+            n3.fails(command).contains("CAP-1101", "cannot tell whether table 'later' exists");
+    }
+
+    @Step(4)
     void afterThePartitionAllReplicasHaveTheWritesOfBothSides() {
         write("links", "");
         n1.succeeds("shard verify carts --wait 60s");
