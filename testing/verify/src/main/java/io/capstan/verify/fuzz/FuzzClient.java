@@ -29,6 +29,7 @@ final class FuzzClient {
     /// Runs one case and returns the response. Throws an [IOException] if no connection could be
     /// opened.
     String run(FuzzCase fuzzCase, Address at) throws IOException {
+        if (fuzzCase == FuzzCase.TOO_LARGE) return tooLarge(at);
         if (fuzzCase == FuzzCase.MANY_IDLE) return openIdleConnections(at, IDLE_CONNECTIONS);
         if (fuzzCase == FuzzCase.HTTP_MANY_IDLE)
             return openIdleConnections(at, HTTP_IDLE_CONNECTIONS);
@@ -54,7 +55,6 @@ final class FuzzClient {
                 boolean taken = line.send(frames.get()) && line.send(frames.randomBytes(1_000));
                 yield response(taken, line);
             }
-            case TOO_LARGE -> tooLarge(line);
             case NO_READS -> sendWithoutReading(line, frames.get());
             case HTTP_TOO_LARGE -> response(line.send(largeRequest()), line);
             case HTTP_WRONG -> response(line.send(wrongRequest()), line);
@@ -62,7 +62,7 @@ final class FuzzClient {
             case HTTP_NO_READS ->
                     sendWithoutReading(
                             line, Bytes.utf8("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n"));
-            case MANY_IDLE, HTTP_MANY_IDLE ->
+            case TOO_LARGE, MANY_IDLE, HTTP_MANY_IDLE ->
                     throw new IllegalArgumentException("this case opens its own connections");
         };
     }
@@ -96,9 +96,17 @@ final class FuzzClient {
         return response(taken, line);
     }
 
+    /// The frame is made first: in a crowd, a node may refuse a connection that is still silent.
+    private String tooLarge(Address at) throws IOException {
+        byte[] frame = frames.tooLarge().toArray();
+        try (FuzzConnection line = new FuzzConnection(at)) {
+            return requireRefusal(line, frame);
+        }
+    }
+
     /// The case that must be answered, with a refusal that names the limit.
-    private String tooLarge(FuzzConnection line) throws IOException {
-        boolean taken = line.send(frames.tooLarge());
+    private static String requireRefusal(FuzzConnection line, byte[] frame) throws IOException {
+        boolean taken = line.send(frame);
         String heard = line.receive(taken ? ANSWER_MILLIS : 1);
         if (taken && heard.isEmpty())
             throw new IOException(

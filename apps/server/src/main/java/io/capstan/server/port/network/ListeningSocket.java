@@ -7,12 +7,18 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
 /// Sets up the listening socket of a port that Netty serves.
 public final class ListeningSocket {
+    /// Further connections wait in the backlog for the next turn of the loop. With many more, a
+    /// crowd could push a connection out as silent before its first frame has been read.
+    static final int ACCEPTS_PER_TURN = 16;
+
     private final ServerBootstrap bootstrap;
 
     /// `accept` is called for each new connection, on its thread, which is one of `threads`.
@@ -27,6 +33,7 @@ public final class ListeningSocket {
                         .channel(transport.serverChannelType())
                         .option(ChannelOption.SO_BACKLOG, backlog)
                         .option(ChannelOption.SO_REUSEADDR, true)
+                        .option(ChannelOption.RECVBUF_ALLOCATOR, acceptingSeveral())
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childHandler(
                                 new ChannelInitializer<SocketChannel>() {
@@ -36,6 +43,14 @@ public final class ListeningSocket {
                                         accept.accept(made);
                                     }
                                 });
+    }
+
+    /// With epoll, Netty would guess after each connection that no more wait, and accept only one
+    /// in a turn. A busy loop has few turns, so a client would wait for seconds behind a crowd.
+    private static RecvByteBufAllocator acceptingSeveral() {
+        return new ServerChannelRecvByteBufAllocator()
+                .respectMaybeMoreData(false)
+                .maxMessagesPerRead(ACCEPTS_PER_TURN);
     }
 
     <T> ListeningSocket connectionOption(ChannelOption<T> option, T value) {
