@@ -18,8 +18,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// `capstan fuzz`: sends malformed and hostile traffic to the ports of running nodes
-/// (`BadFramesIT`). The caller checks whether the nodes withstand it. The command
-/// fails if a node is unreachable, or does not refuse an excess with its error code.
+/// (`BadFramesIT`). The caller checks whether the nodes withstand it. The command fails if a node
+/// is unreachable, or does not refuse an excess with its error code.
 @Command(
         name = "fuzz",
         hidden = true,

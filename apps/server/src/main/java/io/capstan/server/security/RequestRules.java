@@ -458,8 +458,6 @@ final class RequestRules {
         return catalog.table(id).orElseThrow(() -> unknown("table " + id, !catalog.predates(id)));
     }
 
-    
-
     private static Denied unknown(String what, boolean isDropped) {
         return isDropped
                 ? new Denied(

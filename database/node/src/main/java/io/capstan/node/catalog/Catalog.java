@@ -171,7 +171,9 @@ public final class Catalog {
 
     /// Whether the id had not been given out at this version. Its table may exist all the same.
     public boolean predates(TableId table) {
-        return row(CatalogKeys.NEXT_TABLE).map(next -> table.value() >= next.longAt(0)).orElse(true);
+        return row(CatalogKeys.NEXT_TABLE)
+                .map(next -> table.value() >= next.longAt(0))
+                .orElse(true);
     }
 
     private @Nullable TableEntry entryOf(TableId id) {

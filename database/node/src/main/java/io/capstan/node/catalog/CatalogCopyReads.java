@@ -27,14 +27,14 @@ import java.util.function.Predicate;
 ///
 /// A [TableFence] is always read here: its reader must know every step that this node has
 /// confirmed.
-public record CatalogCopyReads(Catalog catalog, Predicate<NodeId> alive, BooleanSupplier isReplicaBehind) {
+public record CatalogCopyReads(
+        Catalog catalog, Predicate<NodeId> alive, BooleanSupplier isReplicaBehind) {
 
     /// Empty if the request must go to a replica.
     public Optional<NodeOutcome> answer(Request request) {
         if (!request.table().equals(TableId.SYSTEM)
                 || !(request.level() instanceof Consistency.Eventual)
-                || !(readsFences(request) || standsInForReplicas()))
-            return Optional.empty();
+                || !(readsFences(request) || standsInForReplicas())) return Optional.empty();
         if (request.operation() instanceof Query.Get get) return done(get(get));
         if (request.operation() instanceof Query.Scan scan) return done(scan(scan));
         return Optional.empty();

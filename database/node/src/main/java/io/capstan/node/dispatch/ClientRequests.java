@@ -57,7 +57,10 @@ public final class ClientRequests {
         this.observer = observer;
         this.tracer = tracer;
         catalogCopy =
-                new CatalogCopyReads(catalog, node -> requests.liveness(node) == Liveness.ALIVE, requests::isSystemReplicaBehind);
+                new CatalogCopyReads(
+                        catalog,
+                        node -> requests.liveness(node) == Liveness.ALIVE,
+                        requests::isSystemReplicaBehind);
     }
 
     public void restrictClients(AccessControl control) {

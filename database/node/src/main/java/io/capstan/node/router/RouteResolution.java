@@ -73,8 +73,6 @@ sealed interface RouteResolution {
         };
     }
 
-    
-
     private static RouteResolution resolveShard(Request request, Catalog catalog) {
         ShardId shard = catalog.successor(request.shard());
         Optional<ShardDescriptor> known = catalog.shard(shard);

@@ -194,7 +194,8 @@ public final class CapstanClient implements AutoCloseable {
                         first(done(read))
                                 .map(row -> open(row, rows(done(read)).size() > 1))
                                 .map(CompletableFuture::completedStage)
-                                .orElseGet(() -> missing(name, options, !read.level().equals(asked))));
+                                .orElseGet(
+                                        () -> missing(name, options, !read.level().equals(asked))));
     }
 
     private CompletionStage<Table> missing(String name, ReadOptions options, boolean isFallback) {
@@ -207,7 +208,8 @@ public final class CapstanClient implements AutoCloseable {
                             name,
                             page.rows().stream()
                                     .map(row -> ClusterCatalog.table(row).name())
-                                    .toList(), false);
+                                    .toList(),
+                            false);
                 });
     }
 

@@ -73,7 +73,8 @@ public final class ClusterCatalog {
                 .filter(table -> table.name().equals(name))
                 .findFirst()
                 .orElseThrow(() ->
-                        NotFoundErrors.table(name, all.stream().map(TableEntry::name).toList(), fallback));
+                        NotFoundErrors.table(
+                                name, all.stream().map(TableEntry::name).toList(), fallback));
     }
 
     /// The latest change of the table's policy; empty if it was never altered.

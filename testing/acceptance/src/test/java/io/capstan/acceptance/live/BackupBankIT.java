@@ -24,9 +24,7 @@ final class BackupBankIT extends LiveFixture {
 
     /// At full size the command's heap is smaller than the rows.
     private RunningCommand backup(String line, Object... more) {
-        return n1.with(more)
-                .command("backup " + line, file("backups"))
-                .spawn("-Xmx64m");
+        return n1.with(more).command("backup " + line, file("backups")).spawn("-Xmx64m");
     }
 
     @Step(1)

@@ -122,8 +122,7 @@ final class JobsUpgradedIT extends LiveFixture {
                         "shard split ranges --at m",
                         "shard merge ranges --at m",
                         "shard move s1 --leader --to " + node,
-                        "directory move tenants acme --to " + node))
-            commands.prints(command);
+                        "directory move tenants acme --to " + node)) commands.prints(command);
     }
 
     private void leaveGarbage() {

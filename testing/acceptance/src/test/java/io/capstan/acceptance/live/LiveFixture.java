@@ -127,7 +127,8 @@ abstract class LiveFixture {
     final void awaitLeaders() {
         for (ClusterNode node : cluster.members())
             if (node.isAlive())
-                within(30,
+                within(
+                        30,
                         () -> assertThat(node.admin("/readyz")).containsPattern("^HTTP/... 200"));
     }
 

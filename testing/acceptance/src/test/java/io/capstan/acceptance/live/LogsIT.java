@@ -31,16 +31,16 @@ final class LogsIT extends LiveFixture {
             String trace =
                     firstMatch(
                             "[0-9a-f]{32}",
-                            node.succeeds("kv put a b --table orders --trace --deadline 60").actual());
+                            node.succeeds("kv put a b --table orders --trace --deadline 60")
+                                    .actual());
             assertThat(n2.command("logs --trace", trace).spawn().output())
-                                    .containsPattern(
-                                            "^\\S* DEBUG " + node.name() + "  received the request")
-                                    .containsSubsequence(
-                                            "began to serve",
-                                            "learned of",
-                                            "committed",
-                                            "sent the outcome",
-                                            "received the outcome");
+                    .containsPattern("^\\S* DEBUG " + node.name() + "  received the request")
+                    .containsSubsequence(
+                            "began to serve",
+                            "learned of",
+                            "committed",
+                            "sent the outcome",
+                            "received the outcome");
         }
     }
 
@@ -53,8 +53,7 @@ final class LogsIT extends LiveFixture {
 
     @Step(3)
     void followingNeitherLosesNorRepeatsALine() {
-        RunningCommand follower =
-                n1.asContact().as("ann").command("logs --follow --json").spawn();
+        RunningCommand follower = n1.asContact().as("ann").command("logs --follow --json").spawn();
         restartCrashJoinAndFreeze(follower);
         List<String> logged = matches(EVENT, n1.wholeLog());
         assertThat(logged).isNotEmpty();

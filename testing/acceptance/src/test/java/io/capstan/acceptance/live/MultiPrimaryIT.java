@@ -17,7 +17,8 @@ final class MultiPrimaryIT extends LiveFixture {
     }
 
     private static void awaitExactlyTheMissedRows(ClusterNode node) {
-        within(50,
+        within(
+                50,
                 () ->
                         assertThat(
                                         node.output("kv scan --table many --consistency eventual")

@@ -84,8 +84,7 @@ final class OverloadIT extends LiveFixture {
     @Step(6)
     void clientsThatWaitForTheirAnswersAreOnlySlowedDown() {
         n1.succeeds("limit set --table orders 20");
-        n1.succeeds(
-                        "bench kv --table orders --op put --keys 10 --in-flight 4 --warm 1s --count 3s")
+        n1.succeeds("bench kv --table orders --op put --keys 10 --in-flight 4 --warm 1s --count 3s")
                 .contains("errors 0");
     }
 }

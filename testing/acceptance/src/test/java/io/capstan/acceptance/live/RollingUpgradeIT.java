@@ -33,7 +33,9 @@ final class RollingUpgradeIT extends LiveFixture {
         bank.create(n1.sql());
         startImport(createTable("words", "--shards 3"));
         startImport(createTable("carts", "--shards 3 " + QUORUM));
-        Table words = cluster.closeLater(clientBuilder().deadline(Duration.ofMinutes(1)).build()).table("words");
+        Table words =
+                cluster.closeLater(clientBuilder().deadline(Duration.ofMinutes(1)).build())
+                        .table("words");
         counter = repeat(50, n -> count(words, n));
         for (ClusterNode node : cluster.members())
             bank.startClients(1, node.sql(), scaled(200, 20), TOLERATED);
@@ -44,7 +46,10 @@ final class RollingUpgradeIT extends LiveFixture {
         int rate = scaled(30, 500);
         tables.add(table);
         imports.add(
-                table.importOf(Rows.text(rate * 1200), capstan.of(Release.V0_4), "--deadline 60 --rate " + rate)
+                table.importOf(
+                                Rows.text(rate * 1200),
+                                capstan.of(Release.V0_4),
+                                "--deadline 60 --rate " + rate)
                         .spawn());
     }
 

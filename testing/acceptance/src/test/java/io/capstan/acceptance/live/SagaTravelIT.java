@@ -64,7 +64,9 @@ final class SagaTravelIT extends LiveFixture {
     private void assertRefused(String right, String wrong, String inLine, String reason) {
         String text = services.saga().replace(right, wrong);
         long line = text.lines().takeWhile(each -> !each.contains(inLine)).count() + 1;
-        n1.command("saga run --deadline 60 --input traveller=x --input city=Rome", write("bad.yaml", text))
+        n1.command(
+                        "saga run --deadline 60 --input traveller=x --input city=Rome",
+                        write("bad.yaml", text))
                 .start()
                 .endsWith(1)
                 .containsSubsequence("bad.yaml:" + line + ": ", reason);
@@ -195,7 +197,10 @@ final class SagaTravelIT extends LiveFixture {
                             transaction: [require: {table: miles, key: "gate/${saga.id}", exists: true}]
                         """);
         for (String id : List.of("resumed", "skipped"))
-            n2.command("saga run --deadline 60 --id", id, file).start().endsWith(4).contains("paused");
+            n2.command("saga run --deadline 60 --id", id, file)
+                    .start()
+                    .endsWith(4)
+                    .contains("paused");
         n3.command("saga compensate --deadline 60 resumed").start().endsWith(1).contains("pivot");
         kill(n2);
         n1.succeeds("kv put --deadline 60 gate/resumed open --table miles");
@@ -224,7 +229,10 @@ final class SagaTravelIT extends LiveFixture {
         within(60, () -> n1.succeeds("kv get in/waiting --table miles"));
         n3.succeeds("saga compensate --deadline 60 waiting").contains("waiting");
         sql.run("ROLLBACK");
-        n3.command("saga show --deadline 60 waiting --wait").start().endsWith(3).contains("cancelled");
+        n3.command("saga show --deadline 60 waiting --wait")
+                .start()
+                .endsWith(3)
+                .contains("cancelled");
         n1.fails("kv get in/waiting --table miles");
     }
 }

@@ -120,7 +120,8 @@ final class SqlGuardsIT extends LiveFixture {
     @Test
     void anEndlessLoopIsCancelled() {
         var loop = inBackground(() -> owner.fails("DO 'BEGIN LOOP END LOOP; END'"));
-        within(10,
+        within(
+                10,
                 () ->
                         assertThat(
                                         owner.run(

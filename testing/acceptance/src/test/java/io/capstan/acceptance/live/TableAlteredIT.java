@@ -36,7 +36,8 @@ final class TableAlteredIT extends LiveFixture {
                                                 Rows.text(
                                                         written.get(),
                                                         written.addAndGet(CHUNK_ROWS)),
-                                                n1, "--deadline 60")
+                                                n1,
+                                                "--deadline 60")
                                         .start()
                                         .succeeds());
         n1.succeeds("table alter " + options, table.name());

@@ -44,7 +44,7 @@ final class TableCopiedIT extends LiveFixture {
 
     private List<String> userShards() {
         String shards = n1.command("shard list --json").spawn().output();
-return matches("\"table\":\"(?!system\"|sql\\.).*", shards);
+        return matches("\"table\":\"(?!system\"|sql\\.).*", shards);
     }
 
     @Step(1)

@@ -28,7 +28,9 @@ final class WriteOrderIT extends LiveFixture {
                                 quorum + " --consistency linearizable --conditional on"));
         List<RunningCommand> imports =
                 tables.stream()
-                        .map(table -> table.importOf(TWICE, capstan, "--deadline 60 --rate " + KEYS / 15).start())
+                        .map(table ->
+                                table.importOf(TWICE, capstan, "--deadline 60 --rate " + KEYS / 15)
+                                        .start())
                         .toList();
         for (ClusterNode node : cluster.members()) {
             letPass(5000);

@@ -24,7 +24,8 @@ final class StoredGatewayAnswers {
             String[] fields = line.split("\t", -1);
             GatewayKind kind = GatewayKind.valueOf(fields[0].toUpperCase(Locale.ROOT));
             String answer =
-                    PortRequests.ask(kind, Objects.requireNonNull(ports.get(kind)), fields[1], fields[2]);
+                    PortRequests.ask(
+                            kind, Objects.requireNonNull(ports.get(kind)), fields[1], fields[2]);
             assertThat(withoutTerm(answer)).as(fields[2]).isEqualTo(withoutTerm(fields[3]));
         }
     }

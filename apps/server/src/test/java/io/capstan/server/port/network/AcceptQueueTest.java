@@ -65,7 +65,9 @@ class AcceptQueueTest implements FrameInbox {
         int port = network.listen(new InetSocketAddress(HERE, 0), this);
         beginLongTurn();
         for (int i = 0; i < ACCEPTS_PER_TURN; i++) sockets.add(new Socket(HERE, port));
-        sockets.getFirst().getOutputStream().write(TestFrames.frame(NodeId.client(9), 10).toArray());
+        sockets.getFirst()
+                .getOutputStream()
+                .write(TestFrames.frame(NodeId.client(9), 10).toArray());
         turnEnded.complete(true);
         assertThat(openAtFirstFrame)
                 .succeedsWithin(Duration.ofSeconds(20))
