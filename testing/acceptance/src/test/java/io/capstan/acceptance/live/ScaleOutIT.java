@@ -21,7 +21,7 @@ final class ScaleOutIT extends LiveFixture {
     void startTheClients() {
         found(3, "--disk", "held");
         bank.create(n1.sql());
-        n1.succeeds("cluster set balance.delay=3s node.replace_after=10s split.size=220KiB");
+        n1.succeeds("cluster set balance.delay=3s node.replace_after=10s split.size=110KiB");
         transfers = repeat(0, this::transferForTenSeconds);
     }
 
