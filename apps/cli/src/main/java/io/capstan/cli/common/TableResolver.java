@@ -53,7 +53,9 @@ public record TableResolver(CapstanClient client) {
         try {
             return lookup.apply(typed);
         } catch (CapstanException missing) {
-            if (!missing.is(ErrorCode.UNKNOWN_TABLE)) throw missing;
+            // Without a majority, the lookup cannot tell that a name is missing.
+            if (!missing.is(ErrorCode.UNKNOWN_TABLE) && !missing.is(ErrorCode.NO_LEADER))
+                throw missing;
             String stored = storedName(typed, use);
             if (stored.equals(typed)) throw missing;
             return lookup.apply(stored);
