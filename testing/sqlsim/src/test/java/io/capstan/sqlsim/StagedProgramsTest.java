@@ -17,7 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Staging changes where writes wait, and nothing that a session can see.
 @Tag("slow")
 class StagedProgramsTest extends SimulatedSqlCases {
-    private static final int PROGRAMS = Integer.getInteger("capstan.staged.programs", 2 * Integer.getInteger("capstan.rounds", 1));
+    private static final int PROGRAMS =
+            Integer.getInteger(
+                    "capstan.staged.programs", 2 * Integer.getInteger("capstan.rounds", 1));
 
     /// `@` stands for a table, and `#` for a number.
     private static final List<String> STATEMENTS =

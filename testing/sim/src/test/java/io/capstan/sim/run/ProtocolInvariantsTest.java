@@ -45,7 +45,11 @@ class ProtocolInvariantsTest {
     Stream<DynamicTest> invariantsHoldForEveryTablePolicy() {
         return SimulatedProtocol.named("quorum").policies().stream()
                 .flatMap(corner ->
-                        LongStream.rangeClosed(3_001, 3_000 + Math.min(2, Integer.getInteger("capstan.rounds", 1)))
+                        LongStream.rangeClosed(
+                                        3_001,
+                                        3_000
+                                                + Math.min(
+                                                        2, Integer.getInteger("capstan.rounds", 1)))
                                 .mapToObj(seed ->
                                         test(
                                                 "quorum",
