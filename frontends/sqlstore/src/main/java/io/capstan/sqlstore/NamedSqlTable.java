@@ -3,6 +3,7 @@ package io.capstan.sqlstore;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.access.Grant;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Refusal;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -28,14 +29,11 @@ public record NamedSqlTable(String database, String schema, TableDefinition defi
     public static Optional<NamedSqlTable> find(List<NamedSqlTable> tables, String typed) {
         List<NamedSqlTable> found = tables.stream().filter(table -> table.isNamed(typed)).toList();
         if (found.size() <= 1) return found.stream().findFirst();
+        String paths = found.stream().map(NamedSqlTable::path).collect(Collectors.joining(", "));
+        String message = "several SQL tables are named '" + typed + "'; choose from " + paths;
         throw CapstanException.refused(
-                ErrorCode.UNKNOWN_TABLE,
-                "several SQL tables are named '"
-                        + typed
-                        + "'; choose from "
-                        + found.stream()
-                                .map(NamedSqlTable::path)
-                                .collect(Collectors.joining(", ")));
+                new Refusal(ErrorCode.UNKNOWN_TABLE, message)
+                        .because(Refusal.Reason.MISSPELLED, found.getFirst().path()));
     }
 
     public boolean isNamed(String typed) {

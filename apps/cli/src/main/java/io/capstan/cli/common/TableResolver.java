@@ -3,6 +3,7 @@ package io.capstan.cli.common;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClusterCatalog;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.catalog.RateLimit;
@@ -29,7 +30,7 @@ import java.util.regex.Pattern;
 /// 1. The name of a stored table means that table, and so does every name without a dot or a slash.
 /// 2. A name that fits several tables is refused.
 /// 3. No command changes more than the table that was named.
-public record TableResolver(CapstanClient client) {
+public final class TableResolver {
     private static final ReadOptions NEWEST =
             ReadOptions.at(Consistency.LINEARIZABLE).orElse(Consistency.EVENTUAL);
 
@@ -48,14 +49,24 @@ public record TableResolver(CapstanClient client) {
 
     private record Stored(String name, boolean holdsOthers) {}
 
+    private final CapstanClient client;
+
+    /// Once the catalog's leader has not answered, asking it again would use up the deadline.
+    private boolean lacksMajority;
+
+    public TableResolver(CapstanClient client) {
+        this.client = client;
+    }
+
     /// Calls `lookup` with the typed name, and if that finds no table, with the stored one.
     public <T> T open(String typed, Use use, Function<String, T> lookup) {
+        if (typed.contains("/")) return lookup.apply(storedName(typed, use));
         try {
             return lookup.apply(typed);
         } catch (CapstanException missing) {
             // Without a majority, the lookup cannot tell that a name is missing.
-            if (!missing.is(ErrorCode.UNKNOWN_TABLE) && !missing.is(ErrorCode.NO_LEADER))
-                throw missing;
+            lacksMajority |= missing.is(ErrorCode.NO_LEADER);
+            if (!missing.is(ErrorCode.UNKNOWN_TABLE) && !lacksMajority) throw missing;
             String stored = storedName(typed, use);
             if (stored.equals(typed)) throw missing;
             return lookup.apply(stored);
@@ -114,7 +125,8 @@ public record TableResolver(CapstanClient client) {
     public String grantedName(String typed) {
         if (typed.isEmpty() || Grant.on(Privilege.READ, typed).problem().isEmpty()) return typed;
         Optional<String> database = KeyspaceNames.databaseOf(typed);
-        if (database.map(KeyspaceNames::ofDatabase).equals(Optional.of(typed)))
+        if (database.map(KeyspaceNames::ofDatabase).equals(Optional.of(typed))
+                && !typed.contains("*"))
             throw CapstanException.refused(
                     ErrorCode.MALFORMED,
                     "%s stands for several tables; name one as %2$s/SCHEMA/TABLE, or all as %2$s/*"
@@ -159,9 +171,7 @@ public record TableResolver(CapstanClient client) {
         if (all.contains(typed)) return typed;
         return ofGateway(typed, all)
                 .map(stored -> allowed(typed, stored, Use.AS_A_WHOLE))
-                .or(() ->
-                        NamedSqlTable.find(sqlTables(databasesFor(typed, all)), typed)
-                                .map(NamedSqlTable::path))
+                .or(() -> find(sqlTables(databasesFor(typed, all)), typed).map(NamedSqlTable::path))
                 .orElse(typed);
     }
 
@@ -184,7 +194,24 @@ public record TableResolver(CapstanClient client) {
     }
 
     private List<String> storedNames() {
-        return client.catalog(NEWEST).tables().stream().map(TableEntry::name).toList();
+        ClusterCatalog catalog = client.catalog(options());
+        List<String> names = catalog.tables().stream().map(TableEntry::name).toList();
+        lacksMajority |= catalog.isFallback();
+        return names;
+    }
+
+    private ReadOptions options() {
+        return lacksMajority ? ReadOptions.at(Consistency.EVENTUAL) : NEWEST;
+    }
+
+    /// An old catalog may lack a stored table that has a short name of SQL's as its own.
+    private Optional<NamedSqlTable> find(List<NamedSqlTable> tables, String typed) {
+        Optional<NamedSqlTable> found = NamedSqlTable.find(tables, typed);
+        if (found.isEmpty() || !lacksMajority || typed.contains("/")) return found;
+        throw CapstanException.refused(
+                ErrorCode.NO_LEADER,
+                "cannot tell what '%s' means: the catalog's leader did not answer; for SQL's table, write %s"
+                        .formatted(typed, found.get().path()));
     }
 
     private static Optional<Stored> ofGateway(String typed, List<String> all) {
@@ -206,7 +233,7 @@ public record TableResolver(CapstanClient client) {
                     return Optional.of(new Stored(listed.getKey(), false));
             tables.addAll(NamedSqlTable.in(database, catalog));
         }
-        return NamedSqlTable.find(tables, typed)
+        return find(tables, typed)
                 .map(NamedSqlTable::keyspace)
                 .map(keyspace ->
                         new Stored(
@@ -230,7 +257,7 @@ public record TableResolver(CapstanClient client) {
     /// Empty if it is gone, or the user may not read it.
     private Optional<SqlCatalog> catalog(String database) {
         try {
-            return Optional.of(SqlTableNames.catalog(client, database, NEWEST));
+            return Optional.of(SqlTableNames.catalog(client, database, options()));
         } catch (CapstanException failure) {
             if (failure.is(ErrorCode.PERMISSION_DENIED) || failure.is(ErrorCode.UNKNOWN_TABLE))
                 return Optional.empty();

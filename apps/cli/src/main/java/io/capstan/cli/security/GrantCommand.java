@@ -95,11 +95,11 @@ public final class GrantCommand implements Callable<Integer> {
                 RoleSubcommands.FIND_OUT,
                 client -> {
                     tables = new TableResolver(client).grantedName(tables);
+                    client.changeRoles(changes());
                     if (grants
                             && tables.matches("[^*]+")
                             && !tables.equals(Grant.MONITORING.tables()))
                         terminal.err().println("note: " + GrantsByName.consequence(tables));
-                    client.changeRoles(changes());
                     printResult(client);
                     noteOfAbsence(client)
                             .ifPresent(note -> terminal.err().println("note: " + note));

@@ -13,7 +13,9 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClientBuilder;
 import io.capstan.client.net.security.TlsContext;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.server.port.IoErrorText;
+import io.capstan.sql.layout.StoredTableNames;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -183,9 +185,15 @@ public final class SqlCommand implements Callable<Integer> {
         try (CapstanClient client = builder.build()) {
             var resolver = new TableResolver(client);
             // In SQL, sql.shop is a table of the schema sql.
-            return resolver.pathsOf(table).isEmpty()
-                    ? resolver.sqlPaths(table).stream()
-                    : Stream.of(table);
+            if (!resolver.pathsOf(table).isEmpty()) return Stream.of(table);
+            List<String> paths = resolver.sqlPaths(table);
+            if (paths.contains(table) && StoredTableNames.databaseOf(table).isPresent())
+                throw CapstanException.refused(
+                        ErrorCode.UNKNOWN_TABLE,
+                        table
+                                + " holds no SQL table that you may look up; give"
+                                + " DATABASE/SCHEMA/TABLE");
+            return paths.stream();
         }
     }
 

@@ -94,7 +94,9 @@ class ReadFallbackIT {
             NodeEntry left = cluster.entries().getFirst();
             String[] votes = "table create votes --replication quorum --conflict lww".split(" ");
             assertThat(run(left, votes)).isZero();
-            // The remaining node must know the table first.
+            assertThat(run(left, "sql", "-c", "create table boats (id int primary key)")).as(err.toString()).isZero();
+            // The remaining node must know the tables first.
+            assertThat(run(left, "shard", "verify", "sql.capstan", "--wait", "60s")).isZero();
             assertThat(run(left, "shard", "verify", "system", "--wait", "60s")).isZero();
             for (NodeEntry other : cluster.entries().subList(1, 3)) cluster.stop(other);
             // Until the other nodes are considered dead, the node tries the write, and its outcome
@@ -111,8 +113,15 @@ class ReadFallbackIT {
             assertThat(err.toString())
                     .startsWith("capstan table create: CAP-1101: nothing was changed: ");
 
+            assertThat(run(left, "table", "show", "public.boats", "--deadline", "4s"))
+                    .isEqualTo(ExitCode.FAILED);
+            assertThat(err.toString()).contains("cannot tell", "write capstan/public/boats");
+            assertThat(run(left, "table", "show", "capstan/public/boats", "--deadline", "4s"))
+                    .as(err.toString())
+                    .isZero();
+
             assertThat(run(left, "status")).isEqualTo(ExitCode.FAILED);
-            assertThat(out.toString()).contains("n2 is silent", "votes   quorum");
+            assertThat(out.toString()).contains("n2 is silent").containsPattern("votes +quorum");
             assertThat(err.toString()).contains("this is what one node knows");
         }
     }

@@ -92,6 +92,8 @@ abstract class TableNameCases {
         String check = "sql check " + cluster.server() + " --table ";
         for (String name : List.of(PATH, "named.alone", stored))
             assertThat(cluster.runCommand(check + name)).contains("checked 1 table");
+        assertThat(cluster.runCommand(check + "sql.capstan.table_99", 2))
+                .contains("DATABASE/SCHEMA/TABLE");
         assertThat(cluster.runCommand(check + SHARED)).contains("checked 2 tables");
         assertThat(cluster.runCommand("sql check --table " + stored, 64)).contains("--server");
         assertThat(cluster.runCommand(check + PATH + " --table postgres/public/none", 2))
@@ -109,6 +111,7 @@ abstract class TableNameCases {
             assertThatThrownBy(() -> resolver.grantedName(SHARED)).hasMessageContaining("several");
             assertThatThrownBy(() -> resolver.grantedName("sql.capstan"))
                     .hasMessageContaining("capstan/*");
+            assertThat(resolver.grantedName("sql.*")).isEqualTo("sql.*");
         }
     }
 
