@@ -72,13 +72,23 @@ final class InboundConnections {
         unidentified.add(added);
         if (unidentified.size() > bounds.unidentified())
             newestIdle(unidentified, InboundConnections::isUnidentified, ConnectionLimits.MIN_IDLE)
-                    .orElse(unidentified.getFirst())
+                    .orElseGet(this::oldestSilent)
                     .refuse(
                             RefusalReason.CROWDED,
                             bounds.unidentified()
                                     + " silent connections are open, which is the limit; send a"
                                     + " frame right after connecting, or retry later");
         if (!checkScheduled) scheduleTimeoutCheck(loop);
+    }
+
+    /// In a flood, a large first frame takes longer than the other connections need to fill the
+    /// limit, so it is spared. The newer half may not have been read yet.
+    private InboundConnection oldestSilent() {
+        return unidentified.stream()
+                .limit(unidentified.size() / 2)
+                .filter(one -> one.partialFrameBytes() == 0)
+                .findFirst()
+                .orElse(unidentified.getFirst());
     }
 
     /// A connection has identified its sender. If there are too many of its kind now, closes one.

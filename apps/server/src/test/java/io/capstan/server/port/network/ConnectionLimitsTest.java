@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -204,6 +205,20 @@ class ConnectionLimitsTest {
         Socket _ = send(port, TestFrames.frame(CLIENT, 10).toArray());
         assertThat(nextSender()).isEqualTo(CLIENT);
         assertThat(lastRefusal(sockets.getFirst()).message()).contains("5 silent connections");
+    }
+
+    @Test
+    void aFloodDoesNotPushOutAFirstFrameThatIsArriving() throws Exception {
+        int port = listen(withUnidentified(ConnectionLimits.DEFAULT, 5));
+        byte[] frame = TestFrames.frame(CLIENT, 1_000).toArray();
+        Socket sender = send(port, Arrays.copyOf(frame, 500));
+        until(() -> network.partialFrameBytes() > 0);
+        for (int i = 0; i < 5; i++) {
+            Socket _ = connect(port);
+        }
+        assertThat(refused.next()).isEqualTo("crowded");
+        sender.getOutputStream().write(frame, 500, frame.length - 500);
+        assertThat(nextSender()).isEqualTo(CLIENT);
     }
 
     @Test
