@@ -94,7 +94,9 @@ class ReadFallbackIT {
             NodeEntry left = cluster.entries().getFirst();
             String[] votes = "table create votes --replication quorum --conflict lww".split(" ");
             assertThat(run(left, votes)).isZero();
-            assertThat(run(left, "sql", "-c", "create table boats (id int primary key)")).as(err.toString()).isZero();
+            assertThat(run(left, "sql", "-c", "create table boats (id int primary key)"))
+                    .as(err.toString())
+                    .isZero();
             // The remaining node must know the tables first.
             assertThat(run(left, "shard", "verify", "sql.capstan", "--wait", "60s")).isZero();
             assertThat(run(left, "shard", "verify", "system", "--wait", "60s")).isZero();
