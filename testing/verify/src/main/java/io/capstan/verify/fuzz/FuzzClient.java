@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 final class FuzzClient {
     private static final int IDLE_CONNECTIONS = 1_000;
     private static final int HTTP_IDLE_CONNECTIONS = 200;
+    private static final int RETRIES = 2;
     private static final int SHORT_MILLIS = 100;
     private static final int ANSWER_MILLIS = 3_000;
     private static final long HOLD_NANOS = 2_000_000_000L;
@@ -29,7 +30,7 @@ final class FuzzClient {
     /// Runs one case and returns the response. Throws an [IOException] if no connection could be
     /// opened.
     String run(FuzzCase fuzzCase, Address at) throws IOException {
-        if (fuzzCase == FuzzCase.TOO_LARGE) return tooLarge(at);
+        if (fuzzCase == FuzzCase.TOO_LARGE) return tooLarge(at, frames.tooLarge(), RETRIES);
         if (fuzzCase == FuzzCase.MANY_IDLE) return openIdleConnections(at, IDLE_CONNECTIONS);
         if (fuzzCase == FuzzCase.HTTP_MANY_IDLE)
             return openIdleConnections(at, HTTP_IDLE_CONNECTIONS);
@@ -96,18 +97,19 @@ final class FuzzClient {
         return response(taken, line);
     }
 
-    /// The frame is made first: in a crowd, a node may refuse a connection that is still silent.
-    private String tooLarge(Address at) throws IOException {
-        byte[] frame = frames.tooLarge().toArray();
+    /// The case that must be answered, with a refusal that names the limit. A flood of another
+    /// client can push the connection out before its first byte; like any client, it then retries.
+    private String tooLarge(Address at, Bytes frame, int retries) throws IOException {
+        boolean taken;
+        String heard;
         try (FuzzConnection line = new FuzzConnection(at)) {
-            return requireRefusal(line, frame);
+            taken = line.send(frame);
+            heard = line.receive(taken ? ANSWER_MILLIS : 1);
         }
-    }
-
-    /// The case that must be answered, with a refusal that names the limit.
-    private static String requireRefusal(FuzzConnection line, byte[] frame) throws IOException {
-        boolean taken = line.send(frame);
-        String heard = line.receive(taken ? ANSWER_MILLIS : 1);
+        if (retries > 0 && heard.contains("silent connections are open")) {
+            LockSupport.parkNanos(STEP_NANOS);
+            return tooLarge(at, frame, retries - 1);
+        }
         if (taken && heard.isEmpty())
             throw new IOException(
                     "a request over a limit got no answer within " + ANSWER_MILLIS + " ms");
