@@ -43,7 +43,10 @@ final class ExtendedQueries {
     /// Returns whether [#parse] may run on the loop.
     boolean prepareShort(MessageBody body) {
         ParseMessage parse = begin(body);
-        preparedShort = session.prepareShort(parse.text(), parse.oids());
+        preparedShort =
+                parse.name().isEmpty()
+                        ? session.prepareShortUnnamed(parse.text(), parse.oids())
+                        : session.prepareShort(parse.text(), parse.oids());
         return preparedShort != null;
     }
 

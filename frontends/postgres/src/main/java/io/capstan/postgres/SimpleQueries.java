@@ -32,7 +32,7 @@ final class SimpleQueries {
 
     /// Offers the query to the engine. False if it is not one short statement.
     boolean offer(MessageBody body, PendingOffer offer) {
-        offered = session.prepareShort(text(body), null);
+        offered = session.prepareShortUnnamed(text(body), null);
         if (offered == null || !offered.isShort()) return false;
         Portal portal = bind(offered, true);
         offeredPortal = portal;

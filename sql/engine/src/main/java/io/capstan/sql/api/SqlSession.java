@@ -26,6 +26,12 @@ public interface SqlSession {
         return null;
     }
 
+    /// The same for a statement that gets no name. It may share its plan with earlier ones.
+    default @Nullable PreparedStatement prepareShortUnnamed(
+            String text, @Nullable List<Integer> parameterOids) {
+        return prepareShort(text, parameterOids);
+    }
+
     /// The query of one value that calls the built-in function with this oid on its parameters.
     default PreparedStatement prepareCall(int functionOid) {
         throw SqlException.unsupported("the fast-path function call");

@@ -9,6 +9,7 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.notification.Notification;
+import io.capstan.sql.parser.StatementShape;
 import io.capstan.sql.parser.StatementText;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.session.setting.ParsedSettings;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The session as a protocol sees it.
@@ -34,6 +36,7 @@ final class EngineSession implements SqlSession {
     private final StatementRunner runner;
     private final LoopOffers offers;
     private final ConnectionDefaults defaults;
+    private final SharedPlans sharedPlans;
 
     EngineSession(SessionContext context, SqlClient client, ConnectionDefaults defaults) {
         this.defaults = defaults;
@@ -41,6 +44,7 @@ final class EngineSession implements SqlSession {
         this.client = client;
         this.runner = new StatementRunner(context);
         this.offers = new LoopOffers(context);
+        this.sharedPlans = new SharedPlans(this);
         context.useRoutines(new SessionRoutines(this));
         context.shown().showPreparedStatements(new NamedStatements(this)::all);
     }
@@ -55,6 +59,10 @@ final class EngineSession implements SqlSession {
 
     LoopOffers offers() {
         return offers;
+    }
+
+    SharedPlans sharedPlans() {
+        return sharedPlans;
     }
 
     StatementRunner runner() {
@@ -80,21 +88,50 @@ final class EngineSession implements SqlSession {
     @Override
     public @Nullable PreparedStatement prepareShort(
             String text, @Nullable List<Integer> parameterOids) {
+        return prepareOnLoop(text, standard -> planShort(standard, typesOf(parameterOids)));
+    }
+
+    @Override
+    public @Nullable PreparedStatement prepareShortUnnamed(
+            String text, @Nullable List<Integer> parameterOids) {
+        return prepareOnLoop(
+                text,
+                standard -> {
+                    List<SqlType> types = typesOf(parameterOids);
+                    StatementShape shape = StatementShape.of(standard);
+                    if (shape == null) return planShort(standard, types);
+                    PlannedStatement sharing = sharedPlans.find(shape, types);
+                    if (sharing != null) return sharing;
+                    PlannedStatement planned = planShort(standard, types);
+                    if (planned != null) sharedPlans.note(shape, types, planned);
+                    return planned;
+                });
+    }
+
+    private @Nullable PreparedStatement prepareOnLoop(
+            String text, Function<String, @Nullable PlannedStatement> prepare) {
         if (text.length() > ShortStatements.MAX_TEXT_LENGTH || !defaults.areSettled()) return null;
         return offers.prepare(() -> {
             context.activity().begin(text);
-            List<StatementText> texts = new ArrayList<>(1);
-            List<Statement> statements =
-                    context.accounting()
-                            .parse(
-                                    context.settings().withStandardStrings(text),
-                                    _ -> context.deadline().requireThread(),
-                                    texts::add);
-            if (statements.size() != 1 || !ShortStatements.isShort(statements.getFirst()))
-                return null;
-            var parsed = new Parsed(this, statements.getFirst(), texts.getFirst());
-            return parameterOids == null ? parsed.prepareOnce() : parsed.prepare(parameterOids);
+            return prepare.apply(context.settings().withStandardStrings(text));
         });
+    }
+
+    private @Nullable PlannedStatement planShort(String text, @Nullable List<SqlType> types) {
+        List<StatementText> texts = new ArrayList<>(1);
+        List<Statement> statements =
+                context.accounting()
+                        .parse(text, _ -> context.deadline().requireThread(), texts::add);
+        return statements.size() == 1 && ShortStatements.isShort(statements.getFirst())
+                ? new Parsed(this, statements.getFirst(), texts.getFirst()).plan(types)
+                : null;
+    }
+
+    private static @Nullable List<SqlType> typesOf(@Nullable List<Integer> oids) {
+        if (oids == null) return null;
+        List<SqlType> types = new ArrayList<>(oids.size());
+        for (int oid : oids) types.add(Parsed.type(oid));
+        return types;
     }
 
     @Override
@@ -202,6 +239,7 @@ final class EngineSession implements SqlSession {
 
     @Override
     public void close() {
+        sharedPlans.forgetAll();
         context.accounting().close();
         try {
             context.state().close();
@@ -214,24 +252,21 @@ final class EngineSession implements SqlSession {
             implements ParsedStatement {
         @Override
         public PreparedStatement prepare(List<Integer> parameterOids) {
-            List<SqlType> types = parameterOids.stream().map(Parsed::type).toList();
-            return session.context
-                    .accounting()
-                    .prepared(
-                            statement,
-                            PlannedStatement.of(
-                                            session,
-                                            statement,
-                                            types,
-                                            LevelHint.parse(text.hints()))
-                                    .fromText(text));
+            return plan(typesOf(parameterOids));
         }
 
         @Override
         public PreparedStatement prepareOnce() {
-            session.context.accounting().dropUnnamed();
-            return PlannedStatement.of(session, statement, null, LevelHint.parse(text.hints()))
-                    .fromText(text);
+            return plan(null);
+        }
+
+        private PlannedStatement plan(@Nullable List<SqlType> types) {
+            if (types == null) session.context.accounting().dropUnnamed();
+            PlannedStatement planned =
+                    PlannedStatement.of(session, statement, types, LevelHint.parse(text.hints()))
+                            .fromText(text);
+            if (types != null) session.context.accounting().prepared(statement, planned);
+            return planned;
         }
 
         private static SqlType type(int oid) {

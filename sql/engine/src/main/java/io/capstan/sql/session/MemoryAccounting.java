@@ -46,6 +46,7 @@ final class MemoryAccounting {
     private @Nullable PreparedStatement unnamed;
     private long unnamedBytes;
     private long cursorBytes;
+    private long sharedPlanBytes;
 
     /// The protocol may still give it a name.
     private @Nullable PreparedStatement latest;
@@ -85,6 +86,21 @@ final class MemoryAccounting {
 
     boolean lacksForNow(long bytes) {
         return memory.lacksForNow(bytes);
+    }
+
+    boolean hasAmpleRoom() {
+        return memory.hasAmpleRoom();
+    }
+
+    void countSharedPlans(long bytes) {
+        sharedPlanBytes = bytes;
+    }
+
+    /// For a short text.
+    static long statementBytes(String text) {
+        return BYTES_PER_STATEMENT
+                + (long) text.length()
+                        * (BYTES_PER_TOKEN / CHARACTERS_PER_TOKEN + BYTES_PER_CHARACTER);
     }
 
     /// The session's named statements. Whoever adds one has just reported it as [#prepared].
@@ -198,7 +214,7 @@ final class MemoryAccounting {
         countNamed();
         portals.removeIf(StatementPortal::hasEnded);
         cursorBytes = cursors.declaredBytes();
-        long bytes = textBytes + namedBytes + unnamedBytes + cursorBytes;
+        long bytes = textBytes + namedBytes + unnamedBytes + cursorBytes + sharedPlanBytes;
         bytes += notifications.sizeBytes() + variants.totalBytes();
         for (StatementPortal portal : portals) bytes += portal.heldBytes();
         memory.recount(bytes);

@@ -1,6 +1,7 @@
 package io.capstan.sql.session;
 
 import io.capstan.sql.binder.BoundStatement;
+import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.type.UnreadValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,10 @@ final class PlanVariants {
         latest = generic;
     }
 
+    static boolean areOff(Settings settings) {
+        return settings.get("plan_cache_mode").equals("force_generic_plan");
+    }
+
     RowPlan latest() {
         return latest;
     }
@@ -37,10 +42,7 @@ final class PlanVariants {
     /// Null if these values need a new plan.
     @Nullable RowPlan find(@Nullable Object[] parameters) {
         if (generic.assumptions().isEmpty()) return generic;
-        RowPlan found =
-                context.settings().get("plan_cache_mode").equals("force_generic_plan")
-                        ? generic
-                        : fitting(read(parameters));
+        RowPlan found = areOff(context.settings()) ? generic : fitting(read(parameters));
         if (found != null) latest = found;
         return found;
     }

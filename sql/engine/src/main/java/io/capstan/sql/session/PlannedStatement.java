@@ -8,7 +8,9 @@ import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.ddl.ConcurrentIndexes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.StatementText;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.session.compat.EarlierScripts;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
@@ -23,6 +25,7 @@ import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.UnreadValue;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,7 +41,7 @@ final class PlannedStatement implements PreparedStatement {
 
     private final EngineSession session;
     private final SessionContext context;
-    private final Statement statement;
+    private Statement statement;
     private final String query;
     private final long createdMicros;
     private @Nullable List<SqlType> parameterTypes;
@@ -49,6 +52,11 @@ final class PlannedStatement implements PreparedStatement {
     private boolean fromSql;
     private final @Nullable LevelChoice hint;
     private @Nullable MeasuredStatement measured;
+    private @Nullable Sharing sharing;
+
+    /// `constants` are the plan's last parameters, and `text` is the client's.
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    private record Sharing(SharedPlan plan, Object[] constants, StatementText text) {}
 
     private PlannedStatement(
             EngineSession session,
@@ -88,6 +96,57 @@ final class PlannedStatement implements PreparedStatement {
                             ? call.parameterTypes()
                             : plan.rowPlan().map(RowPlan::parameterTypes).orElse(declaredTypes);
         return prepared;
+    }
+
+    /// It infers types from a catalog that it does not verify, because each run does.
+    static SharedPlan planToShare(
+            EngineSession session,
+            Statement statement,
+            List<SqlType> types,
+            StatementText text,
+            int ownParameters) {
+        var shared = new PlannedStatement(session, statement, types, LevelHint.parse(text.hints()));
+        shared.enter();
+        var plan = (RowPlan) shared.planning(shared::currentPlan);
+        return new SharedPlan(
+                statement, plan, Objects.requireNonNull(shared.plannedFor), ownParameters);
+    }
+
+    /// A short statement that runs the plan for as long as that is valid.
+    static PlannedStatement sharing(
+            EngineSession session,
+            SharedPlan shared,
+            Object[] constants,
+            StatementText text,
+            @Nullable List<SqlType> declaredTypes) {
+        var prepared =
+                new PlannedStatement(
+                        session, shared.syntax, declaredTypes, LevelHint.parse(text.hints()));
+        prepared.sharing = new Sharing(shared, constants, text);
+        prepared.plan = shared.plan;
+        prepared.plannedFor = shared.names;
+        prepared.measured = new MeasuredStatement(prepared.context, shared.syntax, text);
+        prepared.isShort = true;
+        prepared.enter();
+        prepared.context.accounting().dropUnnamed();
+        if (declaredTypes == null) return prepared;
+        prepared.parameterTypes =
+                prepared.clientsTypes((RowPlan) prepared.planning(prepared::firstPlan));
+        if (prepared.sharing == null) prepared.fromText(text);
+        prepared.context.accounting().prepared(shared.syntax, prepared);
+        return prepared;
+    }
+
+    private List<SqlType> clientsTypes(RowPlan rows) {
+        return sharing == null ? rows.parameterTypes() : sharing.plan().clientsTypes();
+    }
+
+    SqlCatalog catalog() {
+        return Objects.requireNonNull(plannedFor).catalog();
+    }
+
+    boolean isShareable() {
+        return isShort && plan instanceof RowPlan rows && rows.isShareable();
     }
 
     /// Makes it short if its syntax and its types allow that.
@@ -170,7 +229,16 @@ final class PlannedStatement implements PreparedStatement {
     @Override
     public Portal bind(@Nullable Object[] parameters) {
         enter();
-        return new StatementPortal(this, query, parameters, session);
+        return new StatementPortal(this, query, withConstants(parameters), session);
+    }
+
+    /// A plan of the statement's own ignores them.
+    private @Nullable Object[] withConstants(@Nullable Object[] parameters) {
+        if (sharing == null) return parameters;
+        Object[] constants = sharing.constants();
+        @Nullable Object[] all = Arrays.copyOf(parameters, parameters.length + constants.length);
+        System.arraycopy(constants, 0, all, parameters.length, constants.length);
+        return all;
     }
 
     /// `last` says that the implicit transaction ends after this statement.
@@ -231,10 +299,10 @@ final class PlannedStatement implements PreparedStatement {
                 || hint != null
                 || context.state().isInBlock()
                 || context.state().started() != null
+                || plannedFor == null
                 || !(plan instanceof RowPlan rows)) return null;
         enter();
-        return DirectRun.of(
-                session, rows.variants(), Objects.requireNonNull(plannedFor), parameters);
+        return DirectRun.of(session, rows.variants(), plannedFor, parameters);
     }
 
     ShortRun beginOnLoop(@Nullable Object[] parameters, boolean last) {
@@ -285,7 +353,7 @@ final class PlannedStatement implements PreparedStatement {
         boolean infersTypes =
                 first instanceof RowPlan rows
                         && rows.usesRelations()
-                        && !rows.parameterTypes().equals(parameterTypes());
+                        && !clientsTypes(rows).equals(parameterTypes());
         if (!infersTypes) return first;
         ((RowPlan) first).announceTables();
         session.runner().verifyCatalogIfOld();
@@ -296,11 +364,7 @@ final class PlannedStatement implements PreparedStatement {
     Plan planFor(@Nullable Object[] parameters) {
         Plan generic = currentPlan();
         if (generic instanceof RowPlan rows)
-            return rows.variants()
-                    .get(
-                            parameters,
-                            context.accounting().keeps(this) ? this : null,
-                            this::planWith);
+            return rows.variants().get(parameters, ownerOfVariants(), this::planWith);
         boolean needsValues =
                 !executesAnother()
                         && generic.rowPlan()
@@ -311,8 +375,15 @@ final class PlannedStatement implements PreparedStatement {
                 : generic;
     }
 
+    private @Nullable Object ownerOfVariants() {
+        if (sharing != null) return sharing.plan().isDropped() ? null : sharing.plan();
+        return context.accounting().keeps(this) ? this : null;
+    }
+
     private Plan planWith(@Nullable Object[] values) {
-        return new StatementPlanner(session, parameterTypes, null, values).plan(statement);
+        List<SqlType> types =
+                sharing == null ? parameterTypes : sharing.plan().plan.parameterTypes();
+        return new StatementPlanner(session, types, null, values).plan(statement);
     }
 
     /// The plan for the transaction's catalog, and for any values.
@@ -323,6 +394,12 @@ final class PlannedStatement implements PreparedStatement {
                 && names.equals(plannedFor)
                 && !(statement instanceof Command)
                 && !(plan instanceof RowPlan rows && rows.isOutdated())) return plan;
+        if (sharing != null) {
+            sharing.plan().drop(context.accounting().variants());
+            statement = Parser.parse(sharing.text().whole()).getFirst();
+            sharing = null;
+            plannedFor = null; // The shared plan must not run again, even if planning fails.
+        }
         Plan fresh = new StatementPlanner(session, parameterTypes).plan(statement);
         // By the routine's name, pgjdbc and asyncpg know that they should prepare anew.
         if (columnsFixed && !resultShape(fresh).equals(resultShape(lastPlan())))

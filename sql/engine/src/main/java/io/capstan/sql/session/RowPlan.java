@@ -170,6 +170,17 @@ final class RowPlan implements Plan {
         };
     }
 
+    /// Whether it suits a [SharedPlan]. The past is bound to its time, and constants let a plan
+    /// leave out partitions.
+    boolean isShareable() {
+        if (!isReplayable) return false;
+        for (Need need : bound.needs())
+            if (!(need.relation() instanceof StoredTable table)
+                    || table.isOfThePast()
+                    || table.hasDescendants()) return false;
+        return true;
+    }
+
     /// The table, if this query reads nothing else and suits a [DirectRun].
     @Nullable TableDefinition directTable() {
         if (!isReplayable

@@ -319,6 +319,8 @@ final class SessionValues
 
     @Override
     public void notice(Notice notice) {
+        // The loop may repeat its work, or share it with later statements.
+        context.deadline().requireThread();
         context.settings().notice(notice);
     }
 

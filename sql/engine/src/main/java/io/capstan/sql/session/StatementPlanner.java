@@ -258,14 +258,15 @@ record StatementPlanner(
                 context.state().advisoryLocks().unlockAll(AdvisoryLocks.Scope.SESSION);
                 context.sequences().forget();
                 session.preparedStatements().clear();
+                session.sharedPlans().forgetAll();
                 context.database().temporary().discard();
                 if (context.state().started() == null)
                     context.database().temporary().commit(context.database().cachedCatalog());
             }
             case SEQUENCES -> context.sequences().forget();
             case TEMP -> context.database().temporary().discard();
-            // Planning again would give the same plans.
-            case PLANS -> {}
+            // Planning a prepared statement again would give the same plan.
+            case PLANS -> session.sharedPlans().forgetAll();
         }
     }
 }

@@ -29,7 +29,8 @@ public final class Differences {
         this.capstan = capstan;
     }
 
-    /// For an empty database behind a node's port: generated statements, and then these scripts.
+    /// For an empty database behind a node's port: generated statements, repeated ones, and these
+    /// scripts.
     public static Set<String> ofNode(
             SocketAddress node, String database, long seed, int count, List<String> scripts)
             throws Exception {
@@ -38,6 +39,8 @@ public final class Differences {
                 var capstan = new PostgresConnection(node, database)) {
             var differences = new Differences(postgres, capstan);
             differences.compareGenerated(seed, count);
+            for (String sql : RepeatedStatements.generate(seed, 2 * count))
+                differences.compare(sql);
             for (String script : scripts) {
                 differences.compare("RESET ALL; DROP SCHEMA public CASCADE; CREATE SCHEMA public");
                 differences.compareScript(Grammar.lines("scripts/" + script + ".sql"));

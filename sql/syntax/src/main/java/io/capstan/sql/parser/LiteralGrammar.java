@@ -98,7 +98,7 @@ final class LiteralGrammar {
                 .value();
     }
 
-    private static Expr number(String text, int position) {
+    static Expr number(String text, int position) {
         Long value = toLong(text);
         return value == null
                 ? new Expr.DecimalLiteral(text, position)

@@ -92,6 +92,12 @@ public final class SessionMemory {
         return bytes > freeBytes() && usedBytes + bytes <= node.budget().reserveStartBytes();
     }
 
+    /// Whether three quarters of the node's memory for sessions are free. Caches grow only then, so
+    /// that idle sessions leave room for statements.
+    public boolean hasAmpleRoom() {
+        return node.budget().usedBytes() <= node.budget().limitBytes() / 4;
+    }
+
     /// Charges bytes, or releases them if the number is negative. A refusal changes nothing.
     void adjust(long bytes) {
         long neededBytes = stepsFor(usedBytes + bytes);

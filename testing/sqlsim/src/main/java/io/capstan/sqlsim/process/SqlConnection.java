@@ -117,8 +117,10 @@ public final class SqlConnection {
     private PreparedStatement prepare(String sql, @Nullable List<Integer> types) {
         PreparedStatement quick =
                 offers
-                        ? process.<@Nullable PreparedStatement>onLoop(
-                                () -> session.prepareShort(sql, types))
+                        ? process.<@Nullable PreparedStatement>onLoop(() ->
+                                types == null
+                                        ? session.prepareShortUnnamed(sql, null)
+                                        : session.prepareShort(sql, types))
                         : null;
         if (quick != null) return quick;
         ParsedStatement parsed = session.parse(sql).getFirst();

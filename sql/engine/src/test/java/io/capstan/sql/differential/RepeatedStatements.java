@@ -1,0 +1,119 @@
+package io.capstan.sql.differential;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Statements that differ only in their constants, so that a node's session shares their plans.
+/// Between them change the role, the search path, the settings and the schema.
+final class RepeatedStatements {
+    private static final int REPEATS = 6;
+    private static final Pattern GAP = Pattern.compile("#(\\w)");
+
+    private static final List<String> START =
+            List.of(
+                    "RESET ALL; DROP SCHEMA public CASCADE; CREATE SCHEMA public; CREATE SCHEMA other",
+                    "CREATE ROLE repeater",
+                    "CREATE TYPE mood AS ENUM ('a', 'bc')",
+                    "CREATE TABLE t (id int PRIMARY KEY, n smallint, s varchar(3), d numeric(4, 1),"
+                            + " at timestamptz, day date, m mood)",
+                    "CREATE INDEX ON t (s) WHERE n = 1",
+                    "CREATE TABLE other.t (day date, id bigint PRIMARY KEY, n int, s text, d float8,"
+                            + " at timestamp, m text)",
+                    "GRANT USAGE ON SCHEMA public, other TO repeater",
+                    "GRANT ALL ON t TO repeater",
+                    "CREATE POLICY small ON t USING (id < 4)");
+
+    private static final List<String> SHAPES =
+            List.of(
+                    "SELECT * FROM t WHERE id = #i",
+                    "SELECT id, #i, #s AS text FROM t WHERE id = #i",
+                    "SELECT n FROM t WHERE id IN (#i, #i) OR id = #i",
+                    "SELECT id FROM t WHERE id BETWEEN #i AND #i ORDER BY 1 LIMIT #l",
+                    "SELECT id FROM t WHERE s = #s AND n = #k",
+                    "SELECT id, at FROM t WHERE id = #k AND at >= #t AND NOT day = #t::date",
+                    "SELECT id FROM t WHERE id = #k AND m = #s",
+                    "SELECT id FROM t WHERE id = #k AND n - #i = -#k",
+                    "SELECT id FROM t WHERE id = #k AND missing = #i",
+                    "INSERT INTO t (id, n, s) VALUES (#k, #i, #s) RETURNING *",
+                    "INSERT INTO t (id, d, at) VALUES (#k, #i, #t), (#k, NULL, #t)",
+                    "INSERT INTO t (id, m) VALUES (#k, #s) ON CONFLICT (id) DO UPDATE SET n = #k",
+                    "UPDATE t SET n = n + #i WHERE id = 1 RETURNING n",
+                    "UPDATE t SET s = #s, day = #t, at = #t WHERE id = 1 RETURNING *",
+                    "DELETE FROM t WHERE id = #k AND id <> 1 RETURNING s");
+
+    private static final List<String> CHANGES =
+            List.of(
+                    "SET ROLE repeater",
+                    "RESET ROLE",
+                    "SET search_path = other, public",
+                    "RESET search_path",
+                    "SET timezone = 'Asia/Tokyo'",
+                    "SET timezone = 'UTC'",
+                    "SET DateStyle = 'ISO, DMY'",
+                    "SET DateStyle = 'ISO, MDY'",
+                    "RESET ROLE; ALTER TABLE t ALTER s TYPE varchar(5)",
+                    "RESET ROLE; ALTER TABLE t ALTER n TYPE bigint",
+                    "RESET ROLE; ALTER TABLE t ADD IF NOT EXISTS missing int DEFAULT 1",
+                    "RESET ROLE; ALTER TABLE t DROP IF EXISTS missing",
+                    "RESET ROLE; ALTER TABLE public.t ENABLE ROW LEVEL SECURITY",
+                    "RESET ROLE; ALTER TABLE public.t DISABLE ROW LEVEL SECURITY",
+                    "RESET ROLE; REVOKE SELECT ON public.t FROM repeater",
+                    "RESET ROLE; GRANT SELECT ON public.t TO repeater");
+
+    private final Random random;
+
+    private RepeatedStatements(long seed) {
+        random = new Random(seed);
+    }
+
+    static List<String> generate(long seed, int count) {
+        var generator = new RepeatedStatements(seed);
+        List<String> statements = new ArrayList<>(START);
+        statements.add(
+                "INSERT INTO t (id, n) VALUES (1, 1); INSERT INTO other.t (id, n) VALUES (1, 2)");
+        while (statements.size() < count) generator.addRun(statements);
+        statements.add("RESET ROLE; RESET ALL; DROP SCHEMA other CASCADE");
+        return statements;
+    }
+
+    /// One shape, often enough to be shared before and after a change.
+    private void addRun(List<String> statements) {
+        String shape = oneOf(SHAPES);
+        for (int i = 0; i < REPEATS; i++) statements.add(filled(shape));
+        boolean inBlock = random.nextInt(4) == 0;
+        statements.add(inBlock ? "BEGIN" : oneOf(CHANGES));
+        for (int i = 0; i < REPEATS; i++) statements.add(filled(shape));
+        if (inBlock) statements.add("COMMIT");
+    }
+
+    private String filled(String shape) {
+        return GAP.matcher(shape)
+                .replaceAll(gap -> Matcher.quoteReplacement(constant(gap.group(1))));
+    }
+
+    private String constant(String kind) {
+        if (random.nextInt(5) > 0)
+            return switch (kind) {
+                case "s" -> oneOf(List.of("'a'", "'a'", "'bc'"));
+                case "t" -> oneOf(List.of("'2020-01-02 03:04'", "'02-03-2021'"));
+                case "l" -> "2";
+                default -> Integer.toString(1 + random.nextInt(6));
+            };
+        return oneOf(
+                switch (kind) {
+                    case "i" ->
+                            List.of("-3", "- 2", "0", "40000", "3000000000", "2.50", "'3'", "'x'");
+                    case "s" -> List.of("'long'", "'é''s'", "E'\\n'", "$$a$$", "''");
+                    case "t" -> List.of("'epoch'", "'2020-13-40'", "'2020-01-02T03:04+05'");
+                    case "l" -> List.of("0", "1");
+                    default -> List.of("7", "8");
+                });
+    }
+
+    private String oneOf(List<String> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}
