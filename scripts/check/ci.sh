@@ -81,6 +81,13 @@ pure_tests() {
 # They hold all classes in memory, so they get a JVM of their own.
 architecture_tests() { run_tests architecture "$(packages acceptance/architecture)"; }
 
+check_counts() { # [MAVEN-OPTION]
+    local table=testing/acceptance/target/counts/table.md status=0
+    rm -f "$table"
+    with_build_lock maven -q -pl testing/acceptance -am -Dtest=CountsIT "$@" test || status=$?
+    cat "$table" && return "$status"
+}
+
 named_tests() { run_tests named "$1"; }
 
 # Both print patterns for Surefire.

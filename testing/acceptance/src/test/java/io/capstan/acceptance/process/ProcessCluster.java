@@ -111,7 +111,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /// A free port that is none of any node's default ports.
-    int sparePort(int number) {
+    public int sparePort(int number) {
         return ports.get(MAX_NODES + number - 1);
     }
 

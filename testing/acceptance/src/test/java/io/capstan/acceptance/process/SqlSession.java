@@ -45,7 +45,7 @@ public final class SqlSession implements AutoCloseable {
     private final Connection connection;
     private final List<String> notices = new ArrayList<>();
 
-    SqlSession(Callable<Connection> connect) {
+    public SqlSession(Callable<Connection> connect) {
         connection = call(connect);
     }
 

@@ -1,0 +1,156 @@
+package io.capstan.acceptance.counts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.acceptance.process.ClusterNode;
+import io.capstan.acceptance.process.ProcessCluster;
+import io.capstan.acceptance.process.SqlSession;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.policy.AccessMode;
+import io.capstan.verify.live.wire.Frontend;
+import io.capstan.verify.live.wire.WireSession;
+import java.sql.DriverManager;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+
+/// The operations whose work is counted, with their tables and clients.
+final class CountedOperations {
+    /// `run` gets another number each time.
+    record Operation(String name, int runs, IntConsumer run) {}
+
+    private static final int RUNS = 200;
+    private static final int LONG_RUNS = 20;
+    private static final int ACCOUNTS = 1_000;
+    private static final int KEYS = 50;
+    private static final String VALUE = "v".repeat(100);
+    private static final String SELECT = "SELECT balance FROM accounts WHERE id = ";
+
+    private final ProcessCluster cluster;
+    private final ClusterNode node;
+    private final List<Operation> operations = new ArrayList<>();
+
+    private CountedOperations(ProcessCluster cluster, ClusterNode node) {
+        this.cluster = cluster;
+        this.node = node;
+    }
+
+    /// They must run in this order, because the gets read what the puts have written.
+    static List<Operation> prepare(ProcessCluster cluster, ClusterNode node) {
+        var all = new CountedOperations(cluster, node);
+        all.addSql();
+        all.addNative();
+        all.addGateway("CQL", Frontend.CQL, "QUORUM");
+        all.addGateway("DynamoDB", Frontend.DYNAMODB, "ConsistentRead");
+        all.addGateway("etcd", Frontend.ETCD, AccessMode.DEFAULT);
+        all.addGateway("Redis", Frontend.REDIS, AccessMode.DEFAULT);
+        return all.operations;
+    }
+
+    private void add(String name, IntConsumer run) {
+        operations.add(new Operation(name, RUNS, run));
+    }
+
+    private void addSql() {
+        SqlSession text = connect("preferQueryMode=simple");
+        SqlSession unnamed = connect("prepareThreshold=0");
+        SqlSession named = connect("prepareThreshold=1");
+        createTables(text);
+        add("SQL select, prepared", n -> isZero(named.prepared(SELECT + "?", account(n))));
+        add("SQL select, unnamed", n -> isZero(unnamed.prepared(SELECT + "?", account(n))));
+        add("SQL select, as text", n -> isZero(text.run(SELECT + account(n))));
+        add("SQL insert", n -> named.prepared("INSERT INTO notes VALUES (?, ?)", n, VALUE));
+        add("SQL transfer", n -> transfer(named, account(n), 1 + n % 10));
+        operations.add(
+                new Operation(
+                        "SQL loop of 20 queries",
+                        LONG_RUNS,
+                        _ -> named.prepared("SELECT total(20)")));
+    }
+
+    private SqlSession connect(String setting) {
+        return cluster.closeLater(
+                new SqlSession(() -> DriverManager.getConnection(node.jdbcUrl() + "&" + setting)));
+    }
+
+    private static void createTables(SqlSession sql) {
+        sql.run(
+                "CREATE TABLE branches (id int PRIMARY KEY, balance int)",
+                "CREATE TABLE tellers (id int PRIMARY KEY, branch int, balance int)",
+                "CREATE TABLE accounts (id int PRIMARY KEY, branch int, balance int, filler char(84))",
+                "CREATE TABLE history (teller int, branch int, account int, delta int, at timestamp)",
+                "CREATE TABLE notes (id int PRIMARY KEY, body text)",
+                "INSERT INTO branches VALUES (1, 0)",
+                "INSERT INTO tellers SELECT n, 1, 0 FROM generate_series(1, 10) n",
+                "INSERT INTO accounts SELECT n, 1, 0, '' FROM generate_series(1, "
+                        + ACCOUNTS
+                        + ") n",
+                """
+                CREATE FUNCTION total(count int) RETURNS int LANGUAGE plpgsql AS $$
+                DECLARE sum int := 0; one int;
+                BEGIN
+                    FOR n IN 1..count LOOP
+                        SELECT balance INTO one FROM accounts WHERE id = n;
+                        sum := sum + one;
+                    END LOOP;
+                    RETURN sum;
+                END $$\
+                """,
+                "ANALYZE");
+    }
+
+    private static int account(int number) {
+        return 1 + number % ACCOUNTS;
+    }
+
+    private static void isZero(String balance) {
+        assertThat(balance).isEqualTo("0");
+    }
+
+    /// The seven statements of a transaction of TPC-B.
+    private static void transfer(SqlSession sql, int account, int teller) {
+        sql.prepared("BEGIN");
+        sql.prepared("UPDATE accounts SET balance = balance + ? WHERE id = ?", 5, account);
+        sql.prepared(SELECT + "?", account);
+        sql.prepared("UPDATE tellers SET balance = balance + ? WHERE id = ?", 5, teller);
+        sql.prepared("UPDATE branches SET balance = balance + ? WHERE id = ?", 5, 1);
+        sql.prepared(
+                "INSERT INTO history VALUES (?, ?, ?, ?, current_timestamp)",
+                teller,
+                1,
+                account,
+                5);
+        sql.prepared("COMMIT");
+    }
+
+    private void addNative() {
+        CapstanClient client =
+                cluster.closeLater(CapstanClient.builder().contact(node.address()).build());
+        client.createTable("pairs", Map.of("shards", "1", "replicas", "1"));
+        Table table = client.table("pairs");
+        add("native put", n -> table.put(Bytes.utf8(key(n)), Bytes.utf8(VALUE)));
+        add("native get", n -> assertThat(table.get(Bytes.utf8(key(n)))).isPresent());
+    }
+
+    private void addGateway(String name, Frontend frontend, String mode) {
+        WireSession session =
+                cluster.closeLater(
+                        WireSession.open(
+                                frontend,
+                                node.addressOf(frontend.word()),
+                                mode,
+                                Duration.ofMinutes(1)));
+        session.createTable(new TreeMap<>(Map.of("replicas", "1")));
+        add(name + " put", n -> session.put(key(n), VALUE));
+        add(name + " get", n -> assertThat(session.get(key(n))).contains(VALUE));
+    }
+
+    private static String key(int number) {
+        return "key" + (100 + number % KEYS);
+    }
+}
