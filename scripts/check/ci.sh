@@ -75,7 +75,8 @@ cluster_tests() {
 }
 
 pure_tests() {
-    run_tests pure "$(packages '*'),$(except "$process_packages $server_packages acceptance")"
+    run_tests pure "$(packages '*'),$(except "$process_packages $server_packages acceptance")" \
+        -Dtest.jit="$quick_jit $small_objects"
 }
 
 # They hold all classes in memory, so they get a JVM of their own.
