@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `capstan verify` on tables of the further replication protocols. The folder of a run that fails
 /// is kept.
 final class VerifyProtocolsIT extends LiveFixture {
-    private static final int SECONDS = scaled(20, 60);
+    private static final int SECONDS = scaled(25, 60);
 
     private RunningCommand verify(String policyAndOptions, Path work) {
         return offline.with("--duration", SECONDS + "s", "--work", work.resolve("run"))
