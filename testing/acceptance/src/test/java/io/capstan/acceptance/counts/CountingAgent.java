@@ -9,6 +9,8 @@ import java.lang.instrument.Instrumentation;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -25,7 +27,7 @@ public final class CountingAgent {
 
     private static final int MAX_METHODS = 200_000;
 
-    /// The node is at rest if it has run no bytecode for so long.
+    /// The node is at rest if its loop sleeps, and it has run no bytecode for so long.
     private static final long REST_NANOS = 200_000;
 
     private static final String[] NAMES = new String[MAX_METHODS];
@@ -37,6 +39,7 @@ public final class CountingAgent {
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private long allocatedBefore;
+    private @Nullable Path loopState;
 
     private CountingAgent() {}
 
@@ -76,14 +79,31 @@ public final class CountingAgent {
     }
 
     private void writeTotals(DataOutputStream out) throws IOException {
-        for (long seen = -1; seen != BYTECODES.get(); LockSupport.parkNanos(REST_NANOS))
-            seen = BYTECODES.get();
+        for (long seen = -1;
+                isLoopRunnable() || seen != BYTECODES.get();
+                LockSupport.parkNanos(REST_NANOS)) seen = BYTECODES.get();
         long allocated =
                 threads.getTotalThreadAllocatedBytes() - threads.getCurrentThreadAllocatedBytes();
         out.writeLong(BYTECODES.getAndSet(0));
         out.writeLong(allocated - allocatedBefore);
         out.writeLong(THREAD_CHANGES.getAndSet(0));
         allocatedBefore = allocated;
+    }
+
+    /// On a busy machine the loop waits for its core. Its last turn would then be that of the next
+    /// operation too, and be counted only once.
+    private boolean isLoopRunnable() throws IOException {
+        if (loopState == null) loopState = findLoopState();
+        return Files.readString(loopState).contains(") R ");
+    }
+
+    private static Path findLoopState() throws IOException {
+        try (var tasks = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
+            for (Path task : tasks)
+                if (Files.readString(task.resolve("comm")).startsWith("capstan-n1"))
+                    return task.resolve("stat");
+        }
+        throw new IOException("the node has no event loop");
     }
 
     private static void writeMethods(DataOutputStream out) throws IOException {
