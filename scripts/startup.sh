@@ -17,7 +17,7 @@ jvm_common=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=a
 jvm_common+=(-Dio.netty.leakDetection.level=disabled)
 
 # With its default limits for inlining, the optimizing compiler takes a quarter of two cores for the first minute of
-# load, and again whenever the kind of load changes.
+# load, and again whenever the kind of load changes. These limits cost speed afterwards, so `start` does without them.
 small_compilations=(-XX:FreqInlineSize=50 -XX:InlineSmallCode=600)
 
 startup_load=30      # seconds of load, from which the cache for nodes gets the profiles of hot methods (JEP 515)
