@@ -51,7 +51,8 @@ public record SessionToken(
         if (!(reached.position() instanceof Position.LogIndex))
             newest = HybridTime.max(newest, reached.time());
         ShardId place = placeOf(shard, reached);
-        if (newest.equals(seen) && reached.equals(positions.get(place))) return this;
+        if (reached.equals(positions.get(place)))
+            return newest.equals(seen) ? this : new SessionToken(newest, dropped, positions);
         TreeMap<ShardId, ReadPosition> next = new TreeMap<>(positions);
         next.merge(place, reached, ReadPosition::max);
         HybridTime gone = dropped;

@@ -2,11 +2,18 @@ package io.capstan.core.wire;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// Writes data into a growing buffer. Fixed-width numbers are big-endian; lengths are varints.
 public final class WireWriter {
     private static final byte[] NO_BYTES = {};
+    private static final VarHandle INT =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private byte[] buffer;
     private int size;
@@ -41,15 +48,14 @@ public final class WireWriter {
 
     public WireWriter i32(int value) {
         ensureCapacity(4);
-        putInt(size, value);
+        INT.set(buffer, size, value);
         size += 4;
         return this;
     }
 
     public WireWriter i64(long value) {
         ensureCapacity(8);
-        putInt(size, (int) (value >>> 32));
-        putInt(size + 4, (int) value);
+        LONG.set(buffer, size, value);
         size += 8;
         return this;
     }
@@ -90,7 +96,7 @@ public final class WireWriter {
     /// only later.
     public void patchI32(int at, int value) {
         Invariant.check(at >= 0 && at + 4 <= size, "patch at %s of %s", at, size);
-        putInt(at, value);
+        INT.set(buffer, at, value);
     }
 
     /// A copy of everything written.
@@ -109,13 +115,6 @@ public final class WireWriter {
     /// The bytes from `from` on, without a copy; valid until the next write.
     public Bytes view(int from) {
         return Bytes.wrap(buffer, from, size - from);
-    }
-
-    private void putInt(int at, int value) {
-        buffer[at] = (byte) (value >>> 24);
-        buffer[at + 1] = (byte) (value >>> 16);
-        buffer[at + 2] = (byte) (value >>> 8);
-        buffer[at + 3] = (byte) value;
     }
 
     private void ensureCapacity(int more) {

@@ -192,11 +192,13 @@ final class PackedRows {
 
     /// [Bytes#hashCode] gives many neighbouring numbers the same value.
     private static long hash(long state, Bytes key) {
-        long hash = mix(mix(state) + key.length());
-        int at = 0;
-        for (; at + Long.BYTES <= key.length(); at += Long.BYTES) hash = mix(hash ^ key.longAt(at));
+        int length = key.length();
+        int lastWord = length - Long.BYTES;
+        long hash = mix(state << Short.SIZE ^ length);
+        for (int at = 0; at < lastWord; at += Long.BYTES) hash = mix(hash ^ key.longAt(at));
         long rest = 0;
-        for (; at < key.length(); at++) rest = rest << Byte.SIZE | (key.at(at) & 0xff);
+        if (lastWord >= 0) rest = key.longAt(lastWord);
+        else for (int at = 0; at < length; at++) rest = rest << Byte.SIZE | (key.at(at) & 0xff);
         return mix(mix(hash ^ rest)) >>> POSITION_BITS;
     }
 

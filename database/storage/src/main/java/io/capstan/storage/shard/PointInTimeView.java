@@ -147,7 +147,7 @@ final class PointInTimeView implements RowView {
     /// The stored version of that time, also if it has expired.
     Optional<Row> lookUp(Bytes routingKey, HybridTime time) {
         Bytes from = StoreKeys.version(span.section(), routingKey, time);
-        Bytes until = StoreKeys.afterVersions(span.section(), routingKey);
+        Bytes until = StoreKeys.afterRowOf(from);
         try (KvStore.Cursor cursor = store.scanVersions(from, until)) {
             return cursor.next() ? row(routingKey, cursor) : Optional.empty();
         }

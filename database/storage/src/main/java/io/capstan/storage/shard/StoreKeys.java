@@ -189,13 +189,14 @@ final class StoreKeys {
 
     private static Bytes row(
             Bytes versions, Bytes routingKey, int end, long inverted, boolean timed) {
-        int length = routingKey.length();
+        byte[] plain = routingKey.toArray();
+        int length = plain.length;
         int zeros = 0;
-        for (int i = 0; i < length; i++) if (routingKey.at(i) == 0) zeros++;
+        for (byte each : plain) if (each == 0) zeros++;
         byte[] key = new byte[PREFIX + length + zeros + END + (timed ? Long.BYTES : 0)];
         versions.copyTo(key, 0);
         if (zeros == 0) routingKey.copyTo(key, PREFIX);
-        else copyEscaped(routingKey, key);
+        else copyEscaped(plain, key);
         int at = PREFIX + length + zeros;
         key[at++] = 0;
         key[at++] = (byte) end;
@@ -203,11 +204,11 @@ final class StoreKeys {
         return Bytes.wrap(key);
     }
 
-    private static void copyEscaped(Bytes routingKey, byte[] key) {
+    private static void copyEscaped(byte[] routingKey, byte[] key) {
         int at = PREFIX;
-        for (int i = 0; i < routingKey.length(); i++) {
-            key[at++] = routingKey.at(i);
-            if (key[at - 1] == 0) key[at++] = (byte) 0xff;
+        for (byte each : routingKey) {
+            key[at++] = each;
+            if (each == 0) key[at++] = (byte) 0xff;
         }
     }
 
