@@ -1,7 +1,9 @@
 package io.capstan.server;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.StackRoom;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.RequestPort;
 import io.capstan.kernel.port.Clock;
 import io.capstan.node.host.Host;
@@ -14,6 +16,7 @@ import io.capstan.server.port.network.FrameInbox;
 import io.capstan.server.port.network.SlowCores;
 import io.capstan.server.telemetry.LatestStatus;
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// sends. With one loop, a request changes threads only to wait for the disk.
 ///
 /// Between turns the loop serves its connections. Other threads may post work; posting wakes a
-/// sleeping loop.
+/// sleeping loop. They may also [call][HostOwnership] the host themselves.
 ///
 /// Waiting frames are bounded by [#MAX_WAITING_BYTES]: above it the network stops reading, which
 /// pushes back on the senders. A turn takes no more frames than the host has room for. Completions
@@ -52,6 +55,9 @@ public final class HostLoop implements CompletionListener, FrameInbox {
 
     /// Decoded requests take several times their bytes. Beyond this, frames wait as they are.
     private static final long MAX_DECODED_BYTES = 2L << 20;
+
+    /// A thread with less room sends a request: an overflow within a call would end the node.
+    private static final int CALL_STACK_KILOBYTES = 24;
 
     private record HostTask(CompletableFuture<?> result, Runnable action) {
         void run() {
@@ -84,6 +90,7 @@ public final class HostLoop implements CompletionListener, FrameInbox {
     private final AtomicBoolean turnRequested = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<NodeExcluded> excluded = new CompletableFuture<>();
+    private final HostOwnership ownership = new HostOwnership(this::fail);
     private volatile boolean readingPaused;
 
     // Used only by the loop:
@@ -116,7 +123,14 @@ public final class HostLoop implements CompletionListener, FrameInbox {
 
     /// The request port of `host`, for code that runs on this loop.
     public RequestPort requestPort(Host host) {
-        return new WakingPort(host.requestPort(), this::requestTurn);
+        return new WakingPort(host.requestPort(), this::requestTurn, call -> tryCall(host, call));
+    }
+
+    /// Loops have large stacks and run only short statements. A routine's thread may be anywhere.
+    private @Nullable NodeOutcome tryCall(Host host, RequestPort.Call call) {
+        if (!(Thread.currentThread() instanceof FastThreadLocalThread)
+                && !StackRoom.hasKilobytes(CALL_STACK_KILOBYTES)) return null;
+        return ownership.tryCall(() -> host.tryCall(call, this::requestTurn));
     }
 
     /// Bytes of frames that wait for the host.
@@ -139,8 +153,8 @@ public final class HostLoop implements CompletionListener, FrameInbox {
         loop.execute(() -> end(null));
     }
 
-    /// Ends the loop with a failure that another thread has met.
-    void fail(RuntimeException failure) {
+    /// Ends the loop with a failure; from any thread.
+    void fail(Throwable failure) {
         try {
             loop.execute(() -> end(failure));
         } catch (RejectedExecutionException _) {
@@ -228,32 +242,32 @@ public final class HostLoop implements CompletionListener, FrameInbox {
 
     private void turn() {
         Host running = host;
-        if (running == null || ended.isDone()) return;
-        try {
-            deliverPending(running);
-            long now = clock.monotonicNanos();
-            if (running.hasWork() || running.nextTimerNanos() <= now) {
-                long begun = SlowCores.workNanos(now);
-                running.turn();
-                long took = SlowCores.workNanos(clock.monotonicNanos()) - begun;
-                running.turnTook(took);
-                nanosSinceTimer += took;
-                running.exclusion().ifPresent(excluded::complete);
-                lastTurnNanos = now;
-                latestStatus.publishAfterTurn(running, now);
-                scheduleIdleCheck(IDLE_AFTER_NANOS);
-                running.failure().ifPresent(why -> end(new PortFailure(why)));
-            }
-            SlowCores.catchUp();
-            // Even if a timer is already due, the loop serves its connections first.
-            boolean more = running.hasWork() || !receivedFrames.isEmpty();
-            setTimer(more ? now : running.nextTimerNanos());
-        } catch (Throwable failure) {
-            end(failure);
+        if (running != null) ownership.run(() -> turn(running));
+    }
+
+    private void turn(Host running) {
+        deliverPending(running);
+        long now = clock.monotonicNanos();
+        if (running.hasWork() || running.nextTimerNanos() <= now) {
+            long begun = SlowCores.workNanos(now);
+            running.turn();
+            long took = SlowCores.workNanos(clock.monotonicNanos()) - begun;
+            running.turnTook(took);
+            nanosSinceTimer += took;
+            running.exclusion().ifPresent(excluded::complete);
+            lastTurnNanos = now;
+            latestStatus.publishAfterTurn(running, now);
+            scheduleIdleCheck(IDLE_AFTER_NANOS);
+            running.failure().ifPresent(why -> end(new PortFailure(why)));
         }
+        SlowCores.catchUp();
+        // Even if a timer is already due, the loop serves its connections first.
+        boolean more = running.hasWork() || !receivedFrames.isEmpty();
+        setTimer(more ? now : running.nextTimerNanos());
     }
 
     private void end(@Nullable Throwable failure) {
+        ownership.end();
         if (failure == null) ended.complete(null);
         else ended.completeExceptionally(failure);
         cancelTasks();
@@ -307,14 +321,6 @@ public final class HostLoop implements CompletionListener, FrameInbox {
         idleCheckScheduled = false;
         long left = lastTurnNanos + IDLE_AFTER_NANOS - clock.monotonicNanos();
         if (left > 0) scheduleIdleCheck(left);
-        else if (!ended.isDone()) runIdleWork();
-    }
-
-    private void runIdleWork() {
-        try {
-            onIdle.run();
-        } catch (Throwable failure) {
-            end(failure);
-        }
+        else ownership.run(onIdle);
     }
 }

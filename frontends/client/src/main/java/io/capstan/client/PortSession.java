@@ -2,6 +2,7 @@ package io.capstan.client;
 
 import io.capstan.core.Internal;
 import io.capstan.core.catalog.TableCopy;
+import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -9,14 +10,18 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
+import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A session inside a node, over its [RequestPort]. It gives requests their ids, keeps the order of
 /// the writes to a row and the session token, and falls back to weaker levels.
@@ -34,6 +39,10 @@ public final class PortSession implements SessionCore {
     private final NodeId endpoint;
     private final NodeId contact;
     private final OpenRequests open;
+
+    /// A call neither waits nor is repeated, so it needs no number and no expiry.
+    private final RequestTag callTag;
+
     private final RequestPort.Receiver receiver;
 
     /// `endpoint` and `id` are drawn for this session and never reused. Results name `contact` as
@@ -50,6 +59,7 @@ public final class PortSession implements SessionCore {
         this.receiver = receiver;
         this.endpoint = endpoint;
         this.contact = contact;
+        callTag = new RequestTag(new RequestId(id, 0), 0, HybridTime.MAX);
         open = new OpenRequests(endpoint, id, options, random);
     }
 
@@ -58,6 +68,35 @@ public final class PortSession implements SessionCore {
         long ticket = open.start(request, requester, clusterTime(now, wallMillis), false, now);
         sendWaiting(now);
         return ticket;
+    }
+
+    /// See [RequestPort#tryCall]; from any thread. The owner passes an answer on to [#observe].
+    @Internal
+    public @Nullable NodeOutcome tryCall(ClientRequest asked, Requester requester) {
+        if (!(asked.ask() instanceof Query query)
+                || asked.levels().size() != 1
+                || requester.isBackground()) return null;
+        SessionToken token = open.session.token();
+        var request =
+                new Request(
+                        callTag,
+                        endpoint,
+                        asked.table(),
+                        asked.shard(),
+                        0,
+                        asked.levels().getFirst(),
+                        asked.replicaCount(),
+                        token,
+                        asked.trace(),
+                        query);
+        return port.tryCall(
+                new RequestPort.Call(request, 0, token.seen(), requester.user(), false, false));
+    }
+
+    /// Adds an answer to the session's token.
+    @Internal
+    public void observe(Outcome.Done done) {
+        open.session.observe(done, port.time());
     }
 
     /// Makes this the session of many clients, whose requests have nothing to do with each other.
@@ -123,8 +162,7 @@ public final class PortSession implements SessionCore {
             open.confirmStartTime(pending, done.stamp());
             return;
         }
-        if (!open.isShared && !Session.ignores(pending.request))
-            open.session.observe(done, port.time());
+        if (!open.isShared && !Session.ignores(pending.request)) observe(done);
         open.finish(pending, done, contact, now);
     }
 

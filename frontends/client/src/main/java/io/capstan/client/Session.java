@@ -33,7 +33,7 @@ public final class Session {
     /// the time since the answer.
     static final Duration MAX_AHEAD = Duration.ofSeconds(30);
 
-    /// One thread changes it, and all loops of a node read it.
+    /// One thread at a time changes it, and all loops of a node read it.
     private volatile SessionToken token = SessionToken.NONE;
 
     @Nullable SessionToken substitute;

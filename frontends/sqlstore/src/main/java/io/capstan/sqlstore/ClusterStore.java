@@ -128,7 +128,7 @@ public final class ClusterStore implements KvDatabase {
             String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
         if (!keyspaces.version.has(Feature.READ_EXTRAS)) return null;
         return new DirectReads(client, copies, loop)
-                .send(keyspaces.table(keyspace), Bytes.ofLong(catalogVersion), request, limit);
+                .begin(keyspaces.table(keyspace), Bytes.ofLong(catalogVersion), request, limit);
     }
 
     /// An ordinary snapshot includes all that this node has seen, which covers the session levels.

@@ -41,27 +41,39 @@ record DirectReads(CapstanClient client, VersionCopies copies, LoopWaits loop) {
     private static final long MAX_BYTES = 64 << 10;
     private static final ReadTime NEWEST = new ReadTime(ReadTime.Choice.FRESH, HybridTime.ZERO);
 
-    @Nullable KvDirectRead send(
+    @Nullable KvDirectRead begin(
             Table table, Bytes catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
         if (table.policy().commitWait()
                 || !(table.policy().consistency() instanceof Consistency.Linearizable)) return null;
         Bytes first = request.scan() == null ? request.keys().getFirst() : request.scan().from();
         KvPage.Entry proof = proofNear(first, table, catalogVersion);
         if (proof == null) return null;
-        CompletableFuture<NodeOutcome> outcome =
-                client.transactions()
-                        .sendOnce(table.id(), query(request, first, proof.key()), DEADLINE)
-                        .toCompletableFuture();
+        TransactionQuery.Read query = query(request, first, proof.key());
+        NodeOutcome called = client.transactions().callOnce(table.id(), query);
         return new KvDirectRead() {
+            private @Nullable CompletableFuture<NodeOutcome> outcome =
+                    called == null ? null : CompletableFuture.completedFuture(called);
+
             @Override
-            public Suspension suspension() {
+            public boolean isAnswered() {
+                return called != null;
+            }
+
+            @Override
+            public Suspension send() {
+                outcome =
+                        client.transactions()
+                                .sendOnce(table.id(), query, DEADLINE)
+                                .toCompletableFuture();
                 return loop.until(outcome, _ -> isInterrupted(limit));
             }
 
             @Override
             public @Nullable Answer answer() {
                 Answer answer =
-                        outcome.isDone() && outcome.join() instanceof Outcome.Done done
+                        outcome != null
+                                        && outcome.isDone()
+                                        && outcome.join() instanceof Outcome.Done done
                                 ? answerOf(request, (TransactionResult.RowsRead) done.result())
                                 : null;
                 return answer != null

@@ -65,9 +65,11 @@ final class StepWaiter {
         if (!loop.isOnLoop()) return await(start.get());
         if (!limit.maySuspend()) throw Suspension.NEEDS_THREAD;
         CompletableFuture<T> step = start.get().toCompletableFuture();
-        if (step.isDone()) return join(step);
+        // Also if it has ended: the call's next step may suspend it.
         suspended.add(new SuspendedStep(request, step));
-        throw loop.until(step, this::givesUp);
+        if (!step.isDone()) throw loop.until(step, this::givesUp);
+        if (step.isCompletedExceptionally()) throw Suspension.NEEDS_THREAD;
+        return step.join();
     }
 
     /// Waits, on any thread, for something that is no step of this transaction and cannot fail.

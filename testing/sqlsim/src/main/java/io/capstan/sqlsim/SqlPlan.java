@@ -3,6 +3,7 @@ package io.capstan.sqlsim;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.trace.CoverageMark;
+import io.capstan.node.dispatch.CallMark;
 import io.capstan.sim.cache.MemoryPlan;
 import io.capstan.sim.cache.NearCachePlan;
 import io.capstan.sim.copy.CopyPlan;
@@ -177,6 +178,7 @@ public record SqlPlan(
                                     case SERVICE -> LastingFault.Shape.values();
                                     case OBJECTS -> ObjectPrograms.Mark.values();
                                 }));
+        if (programs == Programs.USUAL) marks.addAll(List.of(CallMark.values()));
         if (reshards) marks.addAll(List.of(Splits.Mark.values()));
         if (stages) marks.addAll(List.of(ManyRows.Mark.values()));
         if (hasDirectories) marks.addAll(List.of(Tenants.Mark.values()));

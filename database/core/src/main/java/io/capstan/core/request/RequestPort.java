@@ -4,13 +4,14 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.time.HybridTime;
+import org.jspecify.annotations.Nullable;
 
 /// The way into a node for code in its own process, such as the gateways of other protocols.
 /// Requests and outcomes pass as objects, so nobody may change their bytes afterwards. They meet
 /// the same access check and admission as requests from the network.
 ///
-/// All calls and answers happen on the host's thread. Nothing is lost or repeated on the way: a
-/// request gets one answer, unless the node stops or it takes longer than a minute.
+/// Apart from [#tryCall], everything happens on the host's thread. Nothing is lost or repeated on
+/// the way: a request gets one answer, unless the node stops or it takes longer than a minute.
 public interface RequestPort {
 
     /// One attempt of a request.
@@ -40,6 +41,12 @@ public interface RequestPort {
     /// Queues the request for the next turn; false if too many wait already. All outcomes for the
     /// request's origin go to `receiver` from now on.
     boolean submit(Call call, Receiver receiver);
+
+    /// Answers a short read at once, on any thread, if its leader is on this node and nothing makes
+    /// it wait. Otherwise it returns null and has had no effect: [#submit] the request.
+    default @Nullable NodeOutcome tryCall(Call call) {
+        return null;
+    }
 
     /// No more outcomes are wanted for this origin.
     void close(NodeId origin);

@@ -1,6 +1,7 @@
 package io.capstan.kernel.actor;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.request.Query;
 import io.capstan.kernel.time.CurrentTime;
 
 /// A deterministic state machine with one owner, run by one thread at a time. Everything it knows
@@ -19,6 +20,12 @@ public interface Actor<M extends Message> {
     /// False only at a leader whose log surely has no write of this key after `index`.
     default boolean mayWriteAfter(long index, Bytes key) {
         return true;
+    }
+
+    /// Whether a linearizable query may be answered from the state at index `applied`, between two
+    /// steps and without any message. Later steps must not have an earlier time.
+    default boolean allowsCall(Query query, long applied, CurrentTime now) {
+        return false;
     }
 
     /// Cheap checks of the invariants that hold between steps; throws

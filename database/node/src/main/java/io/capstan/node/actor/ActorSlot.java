@@ -38,6 +38,7 @@ public final class ActorSlot<M extends Message> {
     private ArrayDeque<ActorInput<M>> stepping = new ArrayDeque<>();
     private final ArrayDeque<Runnable> preparations = new ArrayDeque<>(0);
     private boolean isQueued;
+    private boolean hasRequests;
     private @Nullable Throwable failure;
 
     public ActorSlot(
@@ -64,6 +65,7 @@ public final class ActorSlot<M extends Message> {
         if (failure != null) return;
         enqueue();
         inputs.add(input);
+        hasRequests |= input instanceof ActorInput.RequestReceived;
     }
 
     /// Queues work that may offer inputs, for the loop that runs the next step.
@@ -82,6 +84,11 @@ public final class ActorSlot<M extends Message> {
 
     public Stripe stripe() {
         return out.stripe;
+    }
+
+    /// Whether a request is among the inputs of the next step.
+    public boolean hasRequests() {
+        return hasRequests;
     }
 
     public int waitingInputs() {
@@ -105,6 +112,7 @@ public final class ActorSlot<M extends Message> {
     public boolean step(CurrentTime now, HostObserver observer) {
         while (!preparations.isEmpty()) preparations.remove().run();
         isQueued = false;
+        hasRequests = false;
         ArrayDeque<ActorInput<M>> waiting = inputs;
         inputs = stepping;
         stepping = waiting;

@@ -344,6 +344,11 @@ public final class Catalog {
         return shards.at(table, routingKey);
     }
 
+    /// The shard of the table that holds all these keys; empty if none does.
+    public Optional<ShardDescriptor> shardHolding(TableId table, List<Bytes> keys) {
+        return shards.holding(table, keys);
+    }
+
     public Optional<NodeEntry> node(NodeId id) {
         return Optional.ofNullable(nodes.get(id));
     }

@@ -4,10 +4,13 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
+import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -59,6 +62,19 @@ final class ShardMap {
         Map.Entry<Bytes, ShardDescriptor> at = its.floorEntry(routingKey);
         if (at == null || !at.getValue().range().contains(routingKey)) return Optional.empty();
         return Optional.of(at.getValue());
+    }
+
+    Optional<ShardDescriptor> holding(TableId table, List<Bytes> keys) {
+        TreeMap<Bytes, ShardDescriptor> its = byTable.get(table);
+        if (its == null || keys.isEmpty()) return Optional.empty();
+        ShardDescriptor first = its.firstEntry().getValue();
+        if (first.range().equals(KeyRange.ALL)) return Optional.of(first);
+        Partitioning partitioning = first.partitioning();
+        Optional<ShardDescriptor> shard = at(table, partitioning.routingKey(keys.getFirst()));
+        for (int i = 1; i < keys.size() && shard.isPresent(); i++)
+            if (!shard.get().range().contains(partitioning.routingKey(keys.get(i))))
+                return Optional.empty();
+        return shard;
     }
 
     /// Returns false, and changes nothing, if a later epoch of the shard is known.

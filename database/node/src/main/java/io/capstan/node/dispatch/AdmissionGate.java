@@ -3,6 +3,8 @@ package io.capstan.node.dispatch;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.kernel.time.CurrentTime;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Decides whether and when the node works on a client's request. Every such request passes it
 /// once, after the access check. The calls of actors do not.
@@ -22,4 +24,10 @@ public interface AdmissionGate {
     /// An admitted request has its outcome; once for all repetitions that were in progress
     /// together. A request that expires at the coordinator of transactions has none.
     default void finished(Request request, NodeOutcome outcome, long begunNanos, CurrentTime now) {}
+
+    /// Makes the call if the request need not wait, and charges it if it has an answer.
+    default @Nullable NodeOutcome admitCall(
+            Request request, String user, CurrentTime now, Supplier<@Nullable NodeOutcome> call) {
+        return call.get();
+    }
 }

@@ -15,16 +15,21 @@ import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.LeaderHint;
 import io.capstan.core.wire.RequestMarks;
 import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogCopyReads;
 import io.capstan.node.control.AccessKeySealing;
+import io.capstan.node.replica.DueReads;
+import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.RequestTracer;
 import io.capstan.node.router.RequestValidator;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The one way in for the requests of clients, from a socket or from the request port.
 ///
@@ -34,9 +39,13 @@ public final class ClientRequests {
     /// Beyond this, the oldest open one counts as a client's request.
     private static final int MAX_BACKGROUND_READS = 1_024;
 
+    /// A get with a longer answer goes to the router, so that [DueReads] limits a turn's bytes.
+    private static final int MAX_CALLED_GET_BYTES = 8 << 10;
+
     private final SequencedSet<RequestId> backgroundReads = new LinkedHashSet<>();
     private final RequestDispatcher requests;
     private final LocalRequests local;
+    private final LeaderCalls calls;
     private final Catalog catalog;
     private final HostObserver observer;
     private final RequestTracer tracer;
@@ -48,11 +57,13 @@ public final class ClientRequests {
     ClientRequests(
             RequestDispatcher requests,
             LocalRequests local,
+            LeaderCalls calls,
             Catalog catalog,
             HostObserver observer,
             RequestTracer tracer) {
         this.requests = requests;
         this.local = local;
+        this.calls = calls;
         this.catalog = catalog;
         this.observer = observer;
         this.tracer = tracer;
@@ -114,14 +125,38 @@ public final class ClientRequests {
                             call.request(),
                             call.remainingMillis(),
                             LeaderHint.NOT_WANTED,
-                            call.user().isEmpty()
-                                    ? access.user(call.request().origin())
-                                    : call.user(),
+                            chargedUser(call),
                             new RequestMarks(true, call.isBackground(), call.isRetry())));
         }
     }
 
-    /// Refuses them instead, because the node does not serve.
+    private String chargedUser(RequestPort.Call call) {
+        return call.user().isEmpty() ? access.user(call.request().origin()) : call.user();
+    }
+
+    /// See [RequestPort#tryCall]. `clock` reads the machine's clocks.
+    public @Nullable NodeOutcome tryCall(RequestPort.Call call, Supplier<CurrentTime> clock) {
+        Request request = call.request();
+        ReplicaSlot<?> leader = stopping ? null : calls.leaderOf(request);
+        if (leader == null) return null;
+        CurrentTime now = clock.get();
+        if (!now.hybrid().isAfter(call.seen())) return null;
+        requests.startCall(now);
+        NodeOutcome outcome = access.refusal(request, catalog).orElse(null);
+        if (outcome == null)
+            outcome = gate.admitCall(request, chargedUser(call), now, () -> call(leader, request));
+        if (outcome != null) observer.requestAnswered(request, outcome, now.monotonicNanos());
+        return outcome;
+    }
+
+    private @Nullable NodeOutcome call(ReplicaSlot<?> leader, Request request) {
+        if (RequestValidator.refusal(request, catalog).isPresent()) return null;
+        NodeOutcome outcome = calls.call(leader, request);
+        if (outcome != null) calls.count(leader, request);
+        return outcome;
+    }
+
+    /// Refuses the port's requests of this turn, because the node does not serve.
     void rejectLocalRequests(Refusal why) {
         for (RequestPort.Call call = local.next(); call != null; call = local.next())
             requests.send(call.request().origin(), call.request().id(), why);
@@ -151,7 +186,25 @@ public final class ClientRequests {
         if (refused.isPresent()) answer(request, refused.get());
         else if (TransactionCoordinator.coordinates(request))
             requests.ofNode().toCoordinator(request, tracer::requestRouted);
-        else route(request, entering.remainingMillis(), entering.hintTag());
+        else if (!answersByCall(request, entering.hintTag()))
+            route(request, entering.remainingMillis(), entering.hintTag());
+    }
+
+    /// Only with one loop: several read their stripes side by side.
+    private boolean answersByCall(Request request, long hintTag) {
+        if (!(request.operation() instanceof Query.Get)
+                || requests.stripes().loops().count() > 1
+                || request.tag().expiry().millis() <= requests.now().hybrid().millis())
+            return false;
+        ReplicaSlot<?> leader = calls.leaderOf(request);
+        if (leader == null) return false;
+        NodeOutcome outcome = calls.call(leader, request);
+        if (outcome == null || DueReads.bytesOf(outcome) > MAX_CALLED_GET_BYTES) return false;
+        calls.count(leader, request);
+        catalog.shard(leader.shard())
+                .ifPresent(shard -> requests.served(request, hintTag, shard, requests.self()));
+        answer(request, outcome);
+        return true;
     }
 
     /// The [AdmissionGate] turns the request away. A client that does not read `retryAfterMillis`

@@ -114,6 +114,10 @@ public final class Participants implements HostPart {
         return HybridTime.max(byAge, byEarlierAge);
     }
 
+    public boolean isTicking() {
+        return nextTickNanos != Long.MAX_VALUE;
+    }
+
     @Override
     public long nextTimerNanos() {
         return Math.min(nextTickNanos, deadlines.nextTimerNanos());

@@ -133,7 +133,7 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
         fullDisks.update(node, isFull, requests.now().monotonicNanos());
     }
 
-    private @Nullable NodeOutcome refusal(ReplicaSlot<?> slot, Request request) {
+    @Nullable NodeOutcome refusal(ReplicaSlot<?> slot, Request request) {
         if (!slot.runs())
             return new Refusal(
                     ErrorCode.REPLICA_FAILED,

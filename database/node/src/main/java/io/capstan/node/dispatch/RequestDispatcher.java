@@ -105,7 +105,14 @@ public final class RequestDispatcher implements RouterContext {
         attestations = new Attestations(self, catalog, keys, lies, messages::send);
         router = new Router(this, catalog, random, attestations);
         hints = new LeaderHints(self, catalog);
-        ofClients = new ClientRequests(this, local, catalog, observer, tracer);
+        ofClients =
+                new ClientRequests(
+                        this,
+                        local,
+                        new LeaderCalls(this, replicas, catalog, statistics),
+                        catalog,
+                        observer,
+                        tracer);
         var feedProofs = new ClientId(random.stream("feeds").nextLong());
         ofReplicas =
                 new ReplicaRequests(
@@ -171,6 +178,11 @@ public final class RequestDispatcher implements RouterContext {
         now = turn;
         attestations.startTurn();
         tracer.startTurn(turn.monotonicNanos());
+    }
+
+    /// Starts a call between two turns at this time.
+    void startCall(CurrentTime time) {
+        now = time;
     }
 
     /// Whether a request with this id was admitted and has no outcome yet.

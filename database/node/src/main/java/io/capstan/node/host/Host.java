@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A complete node that does no I/O of its own.
 ///
@@ -54,6 +55,7 @@ public final class Host {
     private final ClusterVersion clusterVersion;
     private final Lifecycle lifecycle;
     private final HostInputs inputs;
+    private final HostClock clock;
     private final FileSyncs fileSyncs;
     private final ReaderJobs reads;
     private final HostPart handshakes;
@@ -108,6 +110,7 @@ public final class Host {
         clusterVersion = wiring.storage.versions;
         lifecycle = wiring.lifecycle;
         inputs = wiring.inputs;
+        clock = wiring.base.clock;
         reads = wiring.base.reads;
         fileSyncs = wiring.fileSyncs();
         handshakes = wiring.handshakes();
@@ -149,6 +152,16 @@ public final class Host {
     /// For clients in this process. Its requests are inputs too: they wait for the next turn.
     public RequestPort requestPort() {
         return requestPort;
+    }
+
+    /// See [RequestPort#tryCall]. Call it between turns. It runs `requestTurn` if a lock has moved
+    /// [#nextTimerNanos].
+    public @Nullable NodeOutcome tryCall(RequestPort.Call call, Runnable requestTurn) {
+        if (!lifecycle.isRunning() || !lifecycle.isServing()) return null;
+        boolean wasTicking = requests.participants().isTicking();
+        NodeOutcome outcome = requests.ofClients().tryCall(call, clock::readNow);
+        if (!wasTicking && requests.participants().isTicking()) requestTurn.run();
+        return outcome;
     }
 
     /// The sync with this ticket is complete.

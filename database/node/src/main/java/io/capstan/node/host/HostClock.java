@@ -54,6 +54,12 @@ final class HostClock {
         return new CurrentTime(monotonicNanos, wall, time);
     }
 
+    /// The time of a call. That of the last turn could lie within a lease that has ended since.
+    CurrentTime readNow() {
+        read();
+        return now();
+    }
+
     /// The most that the hybrid clock was ahead of the wall clock since the last call. It follows
     /// the fastest clock of the cluster, less the time that a frame travels.
     long takeBehindMillis() {

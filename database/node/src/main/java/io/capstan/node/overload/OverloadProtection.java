@@ -22,6 +22,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A node's admission, with the cluster's settings. It also makes the node's own background work
 /// yield. While nothing waits, it needs no turn of its own.
@@ -76,6 +78,14 @@ public final class OverloadProtection implements AdmissionGate, HostPart {
                 entering.marks().isBackground(),
                 timeoutMillis(entering, now) * MILLI,
                 now.monotonicNanos());
+    }
+
+    @Override
+    public @Nullable NodeOutcome admitCall(
+            Request request, String user, CurrentTime now, Supplier<@Nullable NodeOutcome> call) {
+        followCatalog();
+        signs.requestEntered(request.table());
+        return admission.admitCall(request, user, now.monotonicNanos(), call);
     }
 
     @Override

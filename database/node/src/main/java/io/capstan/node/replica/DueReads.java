@@ -58,7 +58,7 @@ public final class DueReads {
         return !postponed.isEmpty();
     }
 
-    static long bytesOf(NodeOutcome outcome) {
+    public static long bytesOf(NodeOutcome outcome) {
         if (!(outcome instanceof Outcome.Done done)) return 0;
         List<Row> rows =
                 switch (done.result()) {

@@ -18,6 +18,7 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardChange;
@@ -33,6 +34,7 @@ import io.capstan.kernel.log.FetchRequest;
 import io.capstan.kernel.log.FetchResult;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.program.ShardPrograms;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorOutbox.Step;
 import io.capstan.node.actor.ActorSlot;
@@ -472,16 +474,31 @@ public final class ReplicaSlot<M extends Message> {
     /// none.
     public void answer(RequestId id, NodeOutcome unmarked, OutcomeReceiver outcomes) {
         readBytes += DueReads.bytesOf(unmarked);
-        NodeOutcome outcome =
-                protocol.has(Trait.LOSSY_FAILOVER)
-                        ? EpochPositions.mark(unmarked, store.appliedTerm(), store.appliedIndex())
-                        : participant().withBoundsVersion(unmarked);
+        NodeOutcome outcome = marked(unmarked);
         if (outcome instanceof Outcome.Done done && delayedAnswers().concerns(done)) {
             WaitingRequests.WaitingRequest entry = waiting.get(id);
             if (entry != null) delayedAnswers().answer(entry, done, outcomes);
         } else {
             send(id, outcome, outcomes);
         }
+    }
+
+    private NodeOutcome marked(NodeOutcome outcome) {
+        return protocol.has(Trait.LOSSY_FAILOVER)
+                ? EpochPositions.mark(outcome, store.appliedTerm(), store.appliedIndex())
+                : participant().withBoundsVersion(outcome);
+    }
+
+    /// Answers a linearizable query between two steps. Null, without any effect, if it cannot.
+    public Outcome.@Nullable Done call(Request request, Query query, CurrentTime now) {
+        if (replacingState || store.hasPending() || policy.commitWait()) return null;
+        boolean locks = query instanceof TransactionQuery.Read read && read.lock().isPresent();
+        // A write among the inputs has passed the locks, and the log does not show it yet.
+        if (locks && (actor.hasRequests() || Objects.requireNonNull(gate).isDraining()))
+            return null;
+        if (!actor.actor.allowsCall(query, store.appliedIndex(), now)) return null;
+        Outcome.Done done = participant().call(request, query);
+        return done == null || delayedAnswers().concerns(done) ? null : (Outcome.Done) marked(done);
     }
 
     void send(RequestId id, NodeOutcome outcome, OutcomeReceiver outcomes) {

@@ -44,6 +44,10 @@ final class ShardChangeGate {
         return true;
     }
 
+    boolean isDraining() {
+        return drain.isRunning();
+    }
+
     /// Time has passed. Returns whether further ticks are needed.
     boolean tick() {
         return drain.tick();

@@ -77,6 +77,10 @@ final class TransactionDrain {
                 && held.add(request);
     }
 
+    boolean isRunning() {
+        return running != null;
+    }
+
     /// Returns whether the drain goes on.
     boolean tick() {
         Drain drain = running;

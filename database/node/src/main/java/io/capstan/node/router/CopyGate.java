@@ -41,7 +41,7 @@ public record CopyGate(Catalog catalog) {
     private static final RowsToRead NO_ROWS = new RowsToRead.Recheck(List.of(), List.of());
 
     /// Why the router must not send the request. `CAP-1104` means that this will soon change.
-    Optional<Refusal> refusal(Request request) {
+    public Optional<Refusal> refusal(Request request) {
         if (catalog.copies().isEmpty()) return Optional.empty();
         TableId table =
                 catalog.shard(request.shard()).map(ShardDescriptor::table).orElse(request.table());

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Admits, delays or refuses the requests that enter one node. `T` is the node's own record of a
 /// request. All times are those of the monotonic clock, in nanoseconds.
@@ -145,6 +147,24 @@ public final class Admission<T> {
             charge(request, user, now);
             hold(Waiting.of(work, request, workClass, lane, now, delay, patience, timeoutNanos));
         }
+    }
+
+    /// For a read that ends at once, and so takes no place in a window or a turn. Makes the call
+    /// unless the request would wait, and charges it only if it has an answer.
+    public <R> @Nullable R admitCall(
+            Request request, String user, long now, Supplier<@Nullable R> call) {
+        LaneKind kind = RequestClasses.kindOf(request.operation());
+        Lane<T> lane = isOn ? lanes.findOrCreate(request.table(), kind, now) : null;
+        if (lane == null) return call.get();
+        if (limiter.emptiest(lane.table, user, now) != null
+                || !lane.isOpenTo(classOf(request, false))
+                || !writes.allows(lane.written, request.operation(), now)) return null;
+        R answer = call.get();
+        if (answer == null) return null;
+        lane.countOffered(now);
+        lane.countServed();
+        charge(request, user, now);
+        return answer;
     }
 
     /// Whether a request that another node has admitted goes to its replica now. If not, pass it to

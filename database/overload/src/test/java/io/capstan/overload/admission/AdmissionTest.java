@@ -218,6 +218,23 @@ class AdmissionTest {
     }
 
     @Test
+    void onlyAnsweredCallsTakeTokens() {
+        Request read = node.offer(readAt(ReadTime.atLeast(HybridTime.ZERO)));
+        limit(new RateLimit("orders", "", 1));
+        assertThat(node.admission.<String>admitCall(read, "", 0, () -> null)).isNull();
+        assertThat(node.admission.<String>admitCall(read, "", 0, () -> "row")).isEqualTo("row");
+        assertThat(node.admission.<String>admitCall(read, "", 0, () -> "row")).isNull();
+    }
+
+    @Test
+    void noCallOvertakesTheQueueOfItsLane() {
+        flood();
+        Request read = node.offer(readAt(ReadTime.atLeast(HybridTime.ZERO)));
+        long now = node.nowMillis * ModelNode.MILLI;
+        assertThat(node.admission.<String>admitCall(read, "", now, () -> "row")).isNull();
+    }
+
+    @Test
     void switchingItOffAdmitsWhatWaits() {
         flood();
         node.admission.configure(false, 0);

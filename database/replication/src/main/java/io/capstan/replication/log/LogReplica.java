@@ -379,6 +379,12 @@ public abstract class LogReplica<M extends TermMessage> implements Replica<TermM
     }
 
     @Override
+    public boolean allowsCall(Query query, long applied, CurrentTime now) {
+        state.now = now;
+        return state.role instanceof Leader leader && reads.allowsCall(leader, query, applied);
+    }
+
+    @Override
     public ActorStatus status() {
         return new ActorStatus(
                 reportedRole(),

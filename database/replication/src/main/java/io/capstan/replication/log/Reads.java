@@ -129,6 +129,12 @@ public final class Reads {
         }
     }
 
+    boolean allowsCall(Leader leader, Query query, long applied) {
+        return query instanceof TransactionQuery.Read read
+                ? timestampReads.allowsCall(leader, read, applied)
+                : readIndex.canServeByLease(leader) && state.commit <= applied;
+    }
+
     /// Whether the token has a position in this shard, and that position is applied here.
     private boolean hasPosition(Request request) {
         ReadPosition reached = request.token().positions().get(shard());

@@ -70,6 +70,11 @@ final class TimestampReads {
                                         state.now, state.options.maxClockDrift());
     }
 
+    boolean allowsCall(Leader leader, TransactionQuery.Read read, long applied) {
+        return isCoveredByLease(leader, read.time().time())
+                && lastIndexThatMayWrite(read.target()) <= applied;
+    }
+
     private long lastIndexThatMayWrite(RowsToRead target) {
         return switch (target) {
             case RowsToRead.Keys(List<Bytes> keys) ->

@@ -3,6 +3,7 @@ package io.capstan.replication.paxos;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.quorum.Quorum;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Configuration;
 import io.capstan.kernel.actor.ActorAddress;
@@ -105,6 +106,11 @@ final class PaxosReplica extends LogReplica<PaxosMessage> {
     @Override
     protected void requested(Request request) {
         window.requested(request);
+    }
+
+    @Override
+    public boolean allowsCall(Query query, long applied, CurrentTime now) {
+        return !window.mustWait(query) && super.allowsCall(query, applied, now);
     }
 
     @Override

@@ -54,7 +54,7 @@ final class ProposalWindow {
         }
     }
 
-    private boolean mustWait(NodeOperation operation) {
+    boolean mustWait(NodeOperation operation) {
         if (waiting.isEmpty()) return operation instanceof Command && isClosed();
         return !(operation instanceof Query) || operation instanceof TransactionQuery;
     }

@@ -65,29 +65,11 @@ final class MultiShardRead {
         this.read = read;
         unasked = shards.divide(read.target());
         unanswered = unasked.size();
-        time = chooseTime(hasFreshSnapshots && read.time().checksFreshness());
+        time =
+                ReadTimes.choose(
+                        read, request.token(), calls.now(), unasked.size(), hasFreshSnapshots);
         // The shards of an earlier release cannot tell, so the client need not ask again.
         isTableFresh = !hasFreshSnapshots && read.time().checksFreshness();
-    }
-
-    /// The moment before this turn is as late as all that the node has seen. A leader on this node
-    /// runs in the same turn, and its lease covers only the past: for the turn's own time it would
-    /// have to replicate an entry.
-    private ReadTime chooseTime(boolean checksFreshness) {
-        if (read.time().isExact()) return read.time();
-        if (read.time().choice() == ReadTime.Choice.UNCERTAIN && read.lock().isEmpty())
-            return checksFreshness ? read.time() : ReadTime.exactly(read.time().time());
-        HybridTime least =
-                HybridTime.max(
-                        read.time().time(),
-                        HybridTime.max(calls.now().hybrid().previous(), request.token().seen()));
-        if (read.time().choice() == ReadTime.Choice.LATEST_POSSIBLE)
-            least = HybridTime.max(least, HybridTime.ofMillis(calls.now().wall().latestMillis()));
-        if (unasked.size() == 1 || read.lock().isPresent())
-            return new ReadTime(
-                    checksFreshness ? ReadTime.Choice.FRESH : ReadTime.Choice.NEWEST, least);
-        return new ReadTime(
-                checksFreshness ? ReadTime.Choice.UNCERTAIN : ReadTime.Choice.EXACT, least);
     }
 
     void start() {

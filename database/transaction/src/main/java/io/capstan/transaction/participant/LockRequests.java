@@ -38,6 +38,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the locks that requests need at a leader, and passes each request on once it has them.
@@ -98,16 +99,27 @@ final class LockRequests {
         return owners.isEmpty();
     }
 
+    /// Takes the locks only if nobody is in their way and `read` has an answer, which it returns.
+    <T> @Nullable T lockIfFree(RowsToRead target, LockRequest lock, Supplier<@Nullable T> read) {
+        TransactionId id = lock.attempt().transaction();
+        LockOwner known = owners.get(id);
+        if (isFull() || (known != null && known.open != null)) return null;
+        ArrayDeque<WantedLock> wanted = wanted(target, lock);
+        for (WantedLock each : wanted)
+            if (!table.isAvailable(id, each.key(), each.access())) return null;
+        T answer = read.get();
+        if (answer == null) return null;
+        renewed(lock.attempt()).waitsFor = List.of();
+        for (WantedLock each : wanted) table.grant(id, each.key(), each.access());
+        return answer;
+    }
+
     void lock(Request request, RowsToRead target, LockRequest lock) {
-        ArrayDeque<WantedLock> wanted =
-                target instanceof RowsToRead.Keys(List<Bytes> keys)
-                        ? wanted(keys, access(lock.mode()))
-                        : wanted(List.of(LockTable.WHOLE_SHARD), Access.READ);
         start(
                 lock.attempt(),
                 new OpenRequest(
                         request,
-                        wanted,
+                        wanted(target, lock),
                         lock.policy(),
                         inMillis(Math.min(lock.pollMillis(), MAX_WAIT_MILLIS))));
     }
@@ -434,6 +446,12 @@ final class LockRequests {
 
     private long inMillis(long millis) {
         return context.now().monotonicNanos() + millis * 1_000_000;
+    }
+
+    private static ArrayDeque<WantedLock> wanted(RowsToRead target, LockRequest lock) {
+        return target instanceof RowsToRead.Keys(List<Bytes> keys)
+                ? wanted(keys, access(lock.mode()))
+                : wanted(List.of(LockTable.WHOLE_SHARD), Access.READ);
     }
 
     private static ArrayDeque<WantedLock> wanted(List<Bytes> keys, Access access) {

@@ -219,7 +219,8 @@ final class LockTable {
         locks.remove(key);
     }
 
-    private void grant(TransactionId transaction, Bytes key, Access access) {
+    /// The lock must admit the transaction.
+    void grant(TransactionId transaction, Bytes key, Access access) {
         RowLock lock = locks.computeIfAbsent(key, _ -> new RowLock());
         Access before = lock.holders.get(transaction);
         lock.holders.put(transaction, access.and(before));

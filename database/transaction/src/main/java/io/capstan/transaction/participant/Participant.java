@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// One replica's part in transactions. The node shows it each request before the protocol gets it,
 /// each query before it is answered, and the result of each command.
@@ -266,6 +267,21 @@ public final class Participant {
         else
             context.answer(
                     request, new StagedReads(context).read(read.target(), read.staged().get()));
+    }
+
+    public boolean isLeader() {
+        return isLeader;
+    }
+
+    /// Answers a linearizable query that the protocol has allowed. Null, without any effect, if a
+    /// request would wait or be refused.
+    public Outcome.@Nullable Done call(Request request, Query query) {
+        if (!(query instanceof TransactionQuery.Read read)) return plainReads.call(query);
+        if (futureRefusal(read.time().time()).isPresent()) return null;
+        LockRequest lock = read.lock().orElse(null);
+        if (lock == null) return snapshotReads.call(request, read);
+        if (handover.isReceiving() || !state().staged().isEmpty()) return null;
+        return locks.lockIfFree(read.target(), lock, () -> snapshotReads.call(request, read));
     }
 
     /// The answer waits for an attempt that may be acknowledged already.

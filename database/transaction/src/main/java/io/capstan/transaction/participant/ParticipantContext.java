@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// What a [Participant] needs from its replica and its node.
 public interface ParticipantContext {
@@ -75,6 +76,13 @@ public interface ParticipantContext {
         Optional<T> result = cold.inMemory(read);
         if (result.isEmpty()) startRead(fetch.apply(cold), _ -> again.run());
         return result;
+    }
+
+    /// Null if the read needs the disk, or is refused.
+    default Outcome.@Nullable Done doneInMemory(Supplier<NodeOutcome> read) {
+        return store().rows().coldReads().inMemory(read).orElse(null) instanceof Outcome.Done done
+                ? done
+                : null;
     }
 
     /// Whether somebody still waits for the request's answer.

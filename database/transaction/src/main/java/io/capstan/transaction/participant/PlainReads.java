@@ -17,6 +17,7 @@ import io.capstan.kernel.time.TimeInterval;
 import io.capstan.storage.shard.PreparedParts;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Makes reads outside transactions wait for the prepared writes that their level must include:
 /// such a write may already be committed and acknowledged.
@@ -70,6 +71,14 @@ final class PlainReads {
         context.answer(
                 request,
                 outcome instanceof Outcome.Done done ? done.withEvidence(truthful) : outcome);
+    }
+
+    /// A linearizable read; null if it would wait or be refused.
+    Outcome.@Nullable Done call(Query query) {
+        if (writer(query, context.store().appliedStamp()).isPresent()) return null;
+        return query instanceof Query.Program program
+                ? programs.call(program.call())
+                : context.doneInMemory(() -> context.read(query));
     }
 
     private HybridTime timeToCover(Request request, Query query) {

@@ -73,6 +73,17 @@ final class ProgramQueries {
                         () -> start(query, call, granted, inMemory.isEmpty()));
     }
 
+    /// Null unless the program is short, has its rows in memory, and succeeds.
+    Outcome.@Nullable Done call(ProgramCall call) {
+        ShardStore store = context.store();
+        if (store.programs().refusal(call, context.programs()).isPresent()) return null;
+        Optional<ProgramRun> run =
+                store.rows().coldReads().inMemory(() -> runShort(call)).flatMap(any -> any);
+        return run.orElse(null) instanceof ProgramRun.Returned returned
+                ? context.done(new Result.ProgramOutput(returned.output()), store.appliedStamp())
+                : null;
+    }
+
     private Optional<ProgramRun> runShort(ProgramCall call) {
         if (lastRepeated != null && lastRepeated.call().equals(call)) return lastRepeated.run();
         Optional<ProgramRun> run =

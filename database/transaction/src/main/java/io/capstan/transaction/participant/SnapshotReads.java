@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Answers the reads of transactions, once the protocol has applied every entry up to their time.
 ///
@@ -106,6 +107,14 @@ final class SnapshotReads {
                                 keys.stream().filter(key -> !skipped.contains(key)).toList())
                         : read.target();
         new PendingRead(request, read, target, skipped).run();
+    }
+
+    /// Null if the read would wait, for a prepared write or the disk, or be refused.
+    Outcome.@Nullable Done call(Request request, TransactionQuery.Read read) {
+        if (refusal(read.target()).isPresent()) return null;
+        var pending = new PendingRead(request, read, read.target(), List.of());
+        if (pending.moveTime().isPresent() || !isReadable(pending.time)) return null;
+        return context.doneInMemory(() -> pending.readNow().orElseThrow());
     }
 
     private final class PendingRead implements Runnable {

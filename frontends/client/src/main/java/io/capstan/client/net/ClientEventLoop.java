@@ -56,6 +56,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a session on an event loop: a [ClientCore] with its [connections][FrameConnections] on a
 /// loop of its own, or the session of a [LocalNode] on that node's loop.
@@ -88,6 +89,9 @@ final class ClientEventLoop implements AutoCloseable {
 
     /// When everything that this client does must be over, on the clock of [#now].
     private final long endNanos;
+
+    /// Calls change the session's token from other threads.
+    private final Object tokenChanges = new Object();
 
     // Used only on the loop:
     private final SessionCore core;
@@ -208,8 +212,22 @@ final class ClientEventLoop implements AutoCloseable {
 
     /// Called in the host's turn, so the programs' callbacks run after it.
     private void answered(RequestId id, NodeOutcome outcome) {
-        ((PortSession) core).answered(id, outcome, now());
+        synchronized (tokenChanges) {
+            ((PortSession) core).answered(id, outcome, now());
+        }
         drainSoon();
+    }
+
+    /// From any thread: the outcome if a leader in this process has it at once, and else null.
+    @Nullable NodeOutcome tryCall(ClientRequest request, TraceContext trace, Requester forWhom) {
+        if (!(core instanceof PortSession local) || closed || endNanos != Long.MAX_VALUE)
+            return null;
+        NodeOutcome outcome = local.tryCall(withTrace(request, trace), forWhom);
+        if (outcome instanceof Outcome.Done done)
+            synchronized (tokenChanges) {
+                local.observe(done);
+            }
+        return outcome;
     }
 
     /// An application may bring Netty 4.1, which lacks the successors of these two classes.
@@ -386,14 +404,15 @@ final class ClientEventLoop implements AutoCloseable {
 
     /// From any thread.
     void changeSession(Consumer<Session> change) {
-        // Another loop cannot wait. Its later requests still follow the change.
-        if (!runtime.ofCaller().equals(runtime))
-            runtime.execute(() -> change.accept(core.session()));
-        else
-            onLoop(() -> {
-                change.accept(core.session());
-                return true;
-            });
+        Supplier<Boolean> task =
+                () -> {
+                    synchronized (tokenChanges) {
+                        change.accept(core.session());
+                    }
+                    return true;
+                };
+        // A node's other loops cannot wait, and their later calls must follow the change.
+        var unused = core instanceof PortSession ? task.get() : onLoop(task);
     }
 
     /// From any thread.
@@ -434,9 +453,11 @@ final class ClientEventLoop implements AutoCloseable {
     /// the reason if that is impossible.
     CompletableFuture<String> importSession(SessionTokenText.ClusterToken token) {
         return askLoop(() -> {
-            Optional<Refusal> refusal = core.importSession(token);
-            if (refusal.isPresent()) throw CapstanException.of(refusal.get());
-            return core.exportSession();
+            synchronized (tokenChanges) {
+                Optional<Refusal> refusal = core.importSession(token);
+                if (refusal.isPresent()) throw CapstanException.of(refusal.get());
+                return core.exportSession();
+            }
         });
     }
 

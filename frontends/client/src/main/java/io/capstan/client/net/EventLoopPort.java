@@ -44,6 +44,11 @@ final class EventLoopPort implements TransactionPort {
 
     @Override
     public void submit(ClientRequest request, Consumer<NodeOutcome> then) {
+        NodeOutcome called = connection.tryCall(request, stepTrace, requester);
+        if (called != null) {
+            then.accept(called);
+            return;
+        }
         var unused =
                 connection
                         .submit(request, stepTrace, requester)

@@ -166,15 +166,28 @@ public final class Transactions {
     public CompletionStage<NodeOutcome> sendOnce(
             TableId table, TransactionQuery.Read read, Duration deadline) {
         return connection
-                .submit(
-                        new ClientRequest(
-                                table,
-                                ShardId.NONE,
-                                List.of(Consistency.LINEARIZABLE),
-                                read,
-                                TraceContext.NONE,
-                                deadline))
+                .submit(requestOf(table, read, deadline))
                 .thenApply(FinishedRequest::outcome);
+    }
+
+    /// The same as a call; null unless a leader in this process answers at once.
+    @Internal
+    public @Nullable NodeOutcome callOnce(TableId table, TransactionQuery.Read read) {
+        return connection.tryCall(
+                requestOf(table, read, Duration.ZERO),
+                connection.callerTrace(),
+                connection.requester());
+    }
+
+    private static ClientRequest requestOf(
+            TableId table, TransactionQuery.Read read, Duration deadline) {
+        return new ClientRequest(
+                table,
+                ShardId.NONE,
+                List.of(Consistency.LINEARIZABLE),
+                read,
+                TraceContext.NONE,
+                deadline);
     }
 
     /// Commits a [SmallBatch]. `afterAbort` takes over if its one attempt is aborted.

@@ -12,6 +12,7 @@ public interface TransactionPort {
     /// The longest that one request may take.
     Duration requestDeadline();
 
+    /// `then` may run before this returns.
     void submit(ClientRequest request, Consumer<NodeOutcome> then);
 
     void schedule(Duration delay, Runnable task);

@@ -150,11 +150,16 @@ public final class SessionPool {
         void submit(ClientRequest request, Requester requester, Consumer<NodeOutcome> then) {
             if (newestWrite.seen().isAfter(session.session().token().seen()))
                 session.session().merge(newestWrite);
-            callbacks.put(
-                    session.submit(loop.monotonicNanos(), loop.wallMillis(), request, requester),
+            var callback =
                     new Callback(
-                            request.ask() instanceof Query query && !query.isTransactional(),
-                            then));
+                            request.ask() instanceof Query query && !query.isTransactional(), then);
+            NodeOutcome called = session.tryCall(request, requester);
+            if (called != null) answers.add(charged(called, callback));
+            else
+                callbacks.put(
+                        session.submit(
+                                loop.monotonicNanos(), loop.wallMillis(), request, requester),
+                        callback);
             drainSoon();
         }
 

@@ -14,8 +14,11 @@ public interface KvDirectRead {
     /// Rows of one moment. `values` has those of the keys, and some to which entries point.
     record Answer(Map<Bytes, @Nullable Bytes> values, @Nullable KvPage page) {}
 
-    /// Lasts until the read has ended, or the statement is interrupted.
-    Suspension suspension();
+    /// Whether a leader on this node has answered at once. Otherwise [#send] it.
+    boolean isAnswered();
+
+    /// The result lasts until the read has ended, or the statement is interrupted.
+    Suspension send();
 
     /// Null after any failure, if the rows are not all in one shard or are too large for the loop,
     /// or if the catalog has another version.

@@ -14,15 +14,15 @@ import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.DirectRows;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a query on one table with a single read, and without a transaction.
 ///
-/// The plan first runs on an [empty table][DirectRows], which shows what it reads, and then on the
-/// answer. It reports no errors: after any surprise the statement begins anew as a [ShortRun].
+/// With a leader on this node the plan runs once. Otherwise it first runs on an [empty
+/// table][DirectRows], which shows what it reads, and then on the answer. It reports no errors:
+/// after any surprise the statement begins anew as a [ShortRun].
 final class DirectRun {
     private static final ReadSession.Receipt RECEIPT =
             new ReadSession.Receipt(Consistency.LINEARIZABLE, Optional.of(Duration.ZERO));
@@ -36,7 +36,8 @@ final class DirectRun {
     private final CatalogNamespace plannedFor;
     private final @Nullable Object[] parameters;
     private final long catalogVersion;
-    private @Nullable KvDirectRead read;
+    private @Nullable StatementResult result;
+    private boolean hasSent;
 
     private DirectRun(
             EngineSession session,
@@ -53,7 +54,7 @@ final class DirectRun {
         SqlCatalog committed = context.database().cachedCatalog();
         catalogVersion = committed.version();
         catalog = context.database().temporary().over(committed);
-        rows = new DirectRows(table);
+        rows = new DirectRows(table, this::read);
     }
 
     static @Nullable DirectRun of(
@@ -71,15 +72,24 @@ final class DirectRun {
                 : null;
     }
 
-    /// Returns what to wait for, or null if it has sent nothing.
-    @Nullable Suspension send() {
+    /// Returns what to wait for before the next pass; null after the last one.
+    @Nullable Suspension pass() {
+        if (hasSent) {
+            result = this.<StatementResult>orNull(this::runOnAnswer);
+            if (result == null) offers.directReadFailed();
+            return null;
+        }
         context.state().cursors().detachRunning(context.memoryLimitBytes());
         context.beginAttempt(true);
-        read = this.<KvDirectRead>orNull(this::findAndSend);
-        return read == null ? null : read.suspension();
+        return this.<Suspension>orNull(this::runOrSend);
     }
 
-    private @Nullable KvDirectRead findAndSend() {
+    /// Null if the read was not enough.
+    @Nullable StatementResult result() {
+        return result;
+    }
+
+    private @Nullable Suspension runOrSend() {
         if (!context.names().equals(plannedFor)
                 || context.database().temporary().hasLostAny()
                 || plan.isOutdated()) return null;
@@ -88,36 +98,38 @@ final class DirectRun {
                 || (!fitting.equals(plan) && (!fitting.isReplayable() || fitting.isOutdated())))
             return null;
         plan = fitting;
-        var _ = plan.openWithoutTransaction(parameters).next();
-        KvDirectRead.Request request = rows.request();
+        StatementResult computed = run();
+        hasSent = !rows.hasAnswer();
+        if (hasSent) return rows.send();
+        result = completed(computed);
+        return null;
+    }
+
+    private @Nullable KvDirectRead read(KvDirectRead.Request request) {
         Database database = context.database();
-        return request == null
-                ? null
-                : database.store()
-                        .readDirectly(
-                                database.keyspace(), catalogVersion, request, context.deadline());
+        return database.store()
+                .readDirectly(database.keyspace(), catalogVersion, request, context.deadline());
     }
 
-    /// Null if the read was not enough.
-    @Nullable StatementResult finish() {
-        StatementResult result = this.<StatementResult>orNull(this::compute);
-        if (result == null) offers.directReadFailed();
-        return result;
+    private StatementResult runOnAnswer() {
+        rows.takeAnswer();
+        return completed(run());
     }
 
-    private @Nullable StatementResult compute() {
-        KvDirectRead.Answer answer = Objects.requireNonNull(read).answer();
-        if (answer == null) return null;
-        rows.answerWith(answer);
+    private StatementResult run() {
+        StatementResult computed =
+                StatementResult.counting("SELECT", plan.openWithoutTransaction(parameters));
+        computed.bufferAll(ShortRun.MAX_RESULT_BYTES);
+        return computed;
+    }
+
+    private StatementResult completed(StatementResult computed) {
         context.database().reads().beginStatement();
         context.database().reads().answered(RECEIPT);
-        StatementResult result =
-                StatementResult.counting("SELECT", plan.openWithoutTransaction(parameters));
-        result.bufferAll(ShortRun.MAX_RESULT_BYTES);
-        context.state().cursors().setRunning(result);
+        context.state().cursors().setRunning(computed);
         // Only a transaction that has begun is counted.
         var _ = context.state().startMicros();
-        return result;
+        return computed;
     }
 
     private <T> @Nullable T orNull(Supplier<@Nullable T> pass) {

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.StackRoom;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 
@@ -12,8 +13,7 @@ final class StackGuard {
     /// So many calls fit into every thread's stack.
     private static final int UNCHECKED_DEPTH = 3;
 
-    /// The frames of [#probe] that must fit: 100 kB or more.
-    private static final int SPARE_FRAMES = 1000;
+    private static final int SPARE_KILOBYTES = 100;
 
     private int checkedDepth;
 
@@ -21,35 +21,12 @@ final class StackGuard {
     void requireRoom(int depth) {
         if (depth < UNCHECKED_DEPTH) checkedDepth = depth;
         if (depth <= checkedDepth) return;
-        try {
-            if (depth >= MAX_DEPTH || probe(SPARE_FRAMES, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10) == 0)
-                throw exceeded();
-        } catch (StackOverflowError _) {
-            throw exceeded();
-        }
+        if (depth >= MAX_DEPTH || !StackRoom.hasKilobytes(SPARE_KILOBYTES)) throw exceeded();
         checkedDepth = depth;
     }
 
     static SqlException exceeded() {
         return new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
                 .withHint("Let functions and triggers call each other less deeply.");
-    }
-
-    /// The arguments are needed after the call, so a compiled frame is large too.
-    private static long probe(
-            int frames,
-            long a,
-            long b,
-            long c,
-            long d,
-            long e,
-            long f,
-            long g,
-            long h,
-            long i,
-            long j) {
-        if (frames == 0) return a;
-        long inner = probe(frames - 1, b, c, d, e, f, g, h, i, j, a);
-        return ((((inner * a + b) * c + d) * e + f) * g + h) * i + j | 1;
     }
 }

@@ -99,12 +99,11 @@ final class StatementPortal implements Portal {
 
     private @Nullable Suspension runOnLoop() {
         if (shortRun == null && result == null) {
-            if (directRun == null) {
-                directRun = statement.beginDirectly(parameters, lastBeforeSync);
-                Suspension sent = directRun == null ? null : directRun.send();
+            if (directRun == null) directRun = statement.beginDirectly(parameters, lastBeforeSync);
+            if (directRun != null) {
+                Suspension sent = directRun.pass();
                 if (sent != null) return sent;
-            } else {
-                StatementResult rows = directRun.finish();
+                StatementResult rows = directRun.result();
                 if (rows != null) result = statement.hasRun(rows);
             }
         }

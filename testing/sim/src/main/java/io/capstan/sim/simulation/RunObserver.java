@@ -14,6 +14,7 @@ import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.log.FetchResult;
 import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.node.actor.HostObserver;
+import io.capstan.node.dispatch.CallMark;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.OperationObserver;
 import io.capstan.sim.clock.VirtualTime;
@@ -222,6 +223,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
                                 .configurationApplied(actor, descriptor, committed);
                 }
                 case ActorEvent.MarkReached(var mark) -> {
+                    if (mark instanceof CallMark) handledRequests++;
                     counters.markReached(mark);
                     if (triggeredFaults.isPresent()) triggeredFaults.get().markReached(actor, mark);
                 }

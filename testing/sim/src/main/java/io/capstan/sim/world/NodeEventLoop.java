@@ -3,9 +3,11 @@ package io.capstan.sim.world;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.request.Result;
 import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.WakingPort;
 import io.capstan.sim.clock.SimClock;
@@ -30,6 +32,9 @@ final class NodeEventLoop implements DeviceCompletions {
 
     /// Reading a client's frame and refusing its request takes a part of the service time.
     private static final int FRAMES_PER_SERVICE_TIME = 25;
+
+    /// So often a caller finds that another thread uses the host, and sends a request.
+    private static final double IN_USE_CHANCE = 0.25;
 
     private final World world;
     private final int place;
@@ -90,7 +95,19 @@ final class NodeEventLoop implements DeviceCompletions {
     }
 
     RequestPort requestPort() {
-        return new WakingPort(host().requestPort(), () -> notifyHost(_ -> {}));
+        return new WakingPort(host().requestPort(), () -> notifyHost(_ -> {}), this::tryCall);
+    }
+
+    /// A pause holds only the loop. So a caller meets the leader as the first thread of a real
+    /// process does after its pause: before any turn has seen how much time has passed.
+    private @Nullable NodeOutcome tryCall(RequestPort.Call call) {
+        if (!process.isAtRest() || world.now() < busyUntil || random.chance(IN_USE_CHANCE))
+            return null;
+        try {
+            return host().tryCall(call, this::scheduleTurn);
+        } catch (NodeCrashed | KvStore.Damaged _) {
+            return null;
+        }
     }
 
     @Override

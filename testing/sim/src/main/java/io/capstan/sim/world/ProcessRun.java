@@ -44,6 +44,11 @@ final class ProcessRun {
         return inTurn;
     }
 
+    /// Whether it is between two turns, and no fault waits for the next one.
+    boolean isAtRest() {
+        return alive && !inTurn && pendingFault == null;
+    }
+
     /// Runs `pendingFault` at the `calls`-th port call from now on.
     void injectAtCall(int calls, Runnable pendingFault) {
         this.callsLeft = calls;

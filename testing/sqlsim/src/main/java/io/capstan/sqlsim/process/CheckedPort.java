@@ -5,6 +5,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.time.HybridTime;
@@ -13,6 +14,7 @@ import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.core.wire.RequestCodec;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A node's request port that looks for bytes which one side changes while the other still uses
 /// them.
@@ -51,6 +53,12 @@ final class CheckedPort implements RequestPort {
                         call.isRetry()),
                 (id, outcome) ->
                         receiver.answered(id, watchSometimes(outcome, OutcomeCodec.INSTANCE)));
+    }
+
+    @Override
+    public @Nullable NodeOutcome tryCall(Call call) {
+        NodeOutcome outcome = port.tryCall(call);
+        return outcome == null ? null : watchSometimes(outcome, OutcomeCodec.INSTANCE);
     }
 
     private Request pass(Request request) {

@@ -16,36 +16,47 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A table for a query that tries to do with one [KvDirectRead]. At first it seems empty, and notes
-/// what it is asked. Then it has the answer to that. Every other call ends with a [Suspension].
+/// A table for a query that tries to do with one [KvDirectRead]. Unless a leader on this node
+/// answers that at once, it seems empty until it has the answer. Every other call ends with a
+/// [Suspension].
 public final class DirectRows implements RowStore {
     private static final int MAX_KEYS = 128;
 
     private final TableDefinition table;
+    private final Function<KvDirectRead.Request, @Nullable KvDirectRead> store;
     private KvDirectRead.@Nullable Request request;
     private KvDirectRead.@Nullable Answer answer;
+    private @Nullable KvDirectRead read;
     private boolean readsEntries;
 
-    public DirectRows(TableDefinition table) {
+    /// `store` returns null if it cannot read directly.
+    public DirectRows(
+            TableDefinition table, Function<KvDirectRead.Request, @Nullable KvDirectRead> store) {
         this.table = table;
+        this.store = store;
     }
 
-    public KvDirectRead.@Nullable Request request() {
-        return request;
+    public boolean hasAnswer() {
+        return answer != null;
     }
 
-    public void answerWith(KvDirectRead.Answer found) {
-        answer = found;
+    /// Null if the plan has asked for nothing.
+    public @Nullable Suspension send() {
+        return read == null ? null : read.send();
+    }
+
+    public void takeAnswer() {
+        answer = Objects.requireNonNull(read).answer();
+        if (answer == null) throw Suspension.NEEDS_THREAD;
     }
 
     @Override
     public List<@Nullable Bytes> getAll(List<Bytes> keys) {
-        if (answer == null) {
-            if (!keys.isEmpty()) ask(keys, null);
-            return Collections.<@Nullable Bytes>nCopies(keys.size(), null);
-        }
+        if (answer == null && !keys.isEmpty()) ask(keys, null);
+        if (answer == null) return Collections.<@Nullable Bytes>nCopies(keys.size(), null);
         List<@Nullable Bytes> values = new ArrayList<>(keys.size());
         for (Bytes key : keys) {
             Bytes value = answer.values().get(key);
@@ -70,10 +81,8 @@ public final class DirectRows implements RowStore {
     @Override
     public KvPage scan(KvScan scan) {
         if (scan.continuation() != null) throw Suspension.NEEDS_THREAD;
-        if (answer == null) {
-            ask(List.of(), scan);
-            return new KvPage(List.of(), null);
-        }
+        if (answer == null) ask(List.of(), scan);
+        if (answer == null) return new KvPage(List.of(), null);
         if (request == null || !scan.equals(request.scan())) throw Suspension.NEEDS_THREAD;
         return Objects.requireNonNull(answer.page());
     }
@@ -85,6 +94,9 @@ public final class DirectRows implements RowStore {
                         List.copyOf(keys),
                         scan,
                         readsEntries ? StorageKeys.prefix(table.storage().id()) : Bytes.EMPTY);
+        read = store.apply(request);
+        if (read == null) throw Suspension.NEEDS_THREAD;
+        if (read.isAnswered()) takeAnswer();
     }
 
     @Override

@@ -1,0 +1,9 @@
+package io.capstan.node.dispatch;
+
+import io.capstan.kernel.trace.CoverageMark;
+
+/// What a long campaign must have done at least once with [LeaderCalls].
+public enum CallMark implements CoverageMark {
+    READ_BY_CALL,
+    LOCK_BY_CALL
+}
