@@ -17,7 +17,9 @@ import java.util.Optional;
 record AnalysisRule(TableDefinition table, SqlCatalog catalog) {
     private static final int DEFAULT_THRESHOLD = 50;
     private static final double DEFAULT_SCALE_FACTOR = 0.1;
-    private static final long MIN_PAUSE_MICROS = 20_000_000;
+    
+/// PostgreSQL's `autovacuum_naptime`.
+private static final long MIN_PAUSE_MICROS = 60_000_000;
 
     /// About a hundred times what reading a row takes.
     private static final long PAUSE_MICROS_PER_ROW = 100;
@@ -30,7 +32,7 @@ record AnalysisRule(TableDefinition table, SqlCatalog catalog) {
     /// `summary` must include the changes that the node has not reported. `isNew` says that the
     /// node has not looked at this definition before.
     long dueAtMicros(StatisticsSummary summary, long unreportedRows, boolean isNew) {
-        if (!option("autovacuum_enabled", SqlType.BOOL).orElse(true).equals(true)) return NEVER;
+        if (!isEnabled()) return NEVER;
         if (!summary.countsRowsOf(table) || !summary.hasColumnsOf(table))
             return isNew || unreportedRows > 0 ? 0 : NEVER;
         if (summary.changedRows() <= threshold(summary)) return NEVER;
@@ -41,7 +43,9 @@ record AnalysisRule(TableDefinition table, SqlCatalog catalog) {
                         + Math.max(MIN_PAUSE_MICROS, rows * PAUSE_MICROS_PER_ROW);
     }
 
-    boolean isWorthReporting(StatisticsSummary summary, long unreportedRows) {
+    boolean isEnabled() { return option("autovacuum_enabled", SqlType.BOOL).orElse(true).equals(true); }
+
+boolean isWorthReporting(StatisticsSummary summary, long unreportedRows) {
         return summary.countsRowsOf(table) && unreportedRows > REPORTED_SHARE * threshold(summary);
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.statistics;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.SqlCatalog;
@@ -9,6 +10,7 @@ import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.StoredStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -16,7 +18,7 @@ import java.util.function.Supplier;
 /// The background job of one node that keeps statistics current. One thread at a time calls it.
 ///
 /// Each node counts the rows that its own sessions change, and now and then adds them to the stored
-/// summary. Whichever node finds the sum too high analyzes the table. A run sends no request unless
+/// summary. The first to find the sum too high analyzes the table. A run sends no request unless
 /// the catalog has changed, or a count or a postponed table is due.
 public final class AutoAnalyzer {
     /// After a failure, a database waits this long.
@@ -97,13 +99,7 @@ public final class AutoAnalyzer {
         var stored = new StoredStatistics(database);
         Changes unreported = cache.unreported(database.name(), table.oid());
         if (dueAtMicros(rule, seen, unreported) <= database.unixMicros()) {
-            Analysis analysis =
-                    Analysis.of(table, stored.committedRows(table), unreported, database);
-            CachedStatistics cached = cache.of(database.name(), table.oid());
-            // A new table that is still empty will not stay so.
-            if (analysis.statistics().rows() > 0 || seen.summaries().containsKey(table.oid()))
-                analysis.publish(true, database, cached);
-            else cached.reported(unreported);
+            if (seen.summaryOf(table).rows() < TablePass.LARGE_ROWS || claim(rule, seen, database)) analyze(table, seen, database);
         } else if (rule.isWorthReporting(seen.summaryOf(table), unreported.changedRows())) {
             var _ =
                     stored.update(
@@ -115,7 +111,32 @@ public final class AutoAnalyzer {
         return true;
     }
 
-    private static Seen read(long catalogVersion, StoredStatistics stored) {
+    /// Moves the stored count of changes to this node's own, so that no other node finds the table
+/// due meanwhile, and this one does again after a failure. False if another was first.
+private boolean claim(AnalysisRule rule, Seen seen, Database database) {
+TableDefinition table = rule.table();
+CachedStatistics cached = cache.of(database.name(), table.oid());
+Optional<Bytes> stored = new StoredStatistics(database).update(table, old -> {
+StatisticsSummary newest = StatisticsSummary.decode(old);
+seen.summaries().put(table.oid(), newest);
+return newest.plus(new Changes(-newest.changedRows(), 0)).encode();
+}, null);
+if (stored.isEmpty()) return false;
+boolean isDue = dueAtMicros(rule, seen, cached.unreported()) <= database.unixMicros();
+cached.count(new Changes(seen.summaryOf(table).changedRows(), 0));
+return isDue;
+}
+
+private void analyze(TableDefinition table, Seen seen, Database database) {
+CachedStatistics cached = cache.of(database.name(), table.oid());
+Analysis analysis = new TableAnalyzer(table, cached.unreported(), true, database).readCommitted(cached);
+// A new table that is still empty will not stay so.
+if (analysis.statistics().rows() > 0 || seen.summaries().containsKey(table.oid()))
+analysis.publish(database, cached);
+else cached.reported(analysis.includes());
+}
+
+private static Seen read(long catalogVersion, StoredStatistics stored) {
         Map<Integer, StatisticsSummary> summaries = new TreeMap<>();
         stored.readAll(StoredStatistics.Part.SUMMARY, null)
                 .forEach((oid, row) -> summaries.put(oid, StatisticsSummary.decode(row)));

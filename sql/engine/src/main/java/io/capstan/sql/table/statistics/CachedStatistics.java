@@ -7,6 +7,7 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.StoredStatistics;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What one node knows of one table: its stored statistics, and the changes since that the node has
 /// not reported yet. Sessions use it from many threads; a race only loses part of a count.
@@ -24,6 +25,7 @@ final class CachedStatistics {
     private volatile Stored stored = new Stored(StatisticsSummary.NONE, TableStatistics.UNKNOWN);
     private volatile Changes unreported = Changes.NONE;
     private volatile long refreshAtMicros;
+private volatile @Nullable SampledRanges ranges;
 
     /// With `ownRows` more, which the asking transaction has added.
     TableStatistics current(TableDefinition table, long ownRows, Database database) {
@@ -68,10 +70,14 @@ final class CachedStatistics {
     }
 
     /// This node has stored an analysis that includes some of its changes.
-    void stored(StatisticsSummary summary, List<ColumnStatistics> columns, Changes included) {
-        remember(summary, columns);
-        unreported = unreported.minus(included);
-    }
+    void stored(StatisticsSummary summary, Analysis analysis) {
+remember(summary, analysis.statistics().columns());
+unreported = unreported.minus(analysis.includes());
+ranges = analysis.ranges();
+}
+
+/// Those of this node's last analysis, whose storage the table may have left since.
+@Nullable SampledRanges ranges() { return ranges; }
 
     /// This node has added these changes to the stored summary.
     void reported(Changes changes) {

@@ -17,6 +17,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Derives the statistics of one column from its values in a sample.
+///
+/// Rows that were read as one range are often alike. So where chance matters, a value counts once
+/// for each range that has it. A row that was drawn alone is a range of its own.
 final class ColumnAnalysis {
     /// A value with more stored bytes is taken to be unique, and is not listed.
     private static final int MAX_VALUE_BYTES = 128;
@@ -27,10 +30,14 @@ final class ColumnAnalysis {
     /// Where more than this share of the rows is distinct, the number grows with the table.
     private static final double GROWING_SHARE = 0.1;
 
-    private record Run(Object value, int count) {}
+    private static final int MAX_RARE_DRAWS = 50;
+
+private record Sampled(Object value, int range) {}
+
+private record Run(Object value, int count, int ranges) {}
 
     private final TableColumn column;
-    private final List<Object> values = new ArrayList<>();
+    private final List<Sampled> values = new ArrayList<>();
     private final WireWriter encoded = new WireWriter();
     private int nulls;
     private int wideValues;
@@ -40,7 +47,8 @@ final class ColumnAnalysis {
         this.column = column;
     }
 
-    void add(@Nullable Object value) {
+    /// The values of one range must come together, in the order of their keys.
+void add(@Nullable Object value, int range) {
         if (value == null) {
             nulls++;
             return;
@@ -56,15 +64,17 @@ final class ColumnAnalysis {
         if (encoded.size() > MAX_VALUE_BYTES
                 || !column.type().isComparable()
                 || !TypeCodec.supports(column.type())) wideValues++;
-        else values.add(value);
+        else values.add(new Sampled(value, range));
     }
 
     /// Lists at most `listLength` common values, and as many groups of the histogram.
     ColumnStatistics finish(long tableRows, int listLength) {
         int present = values.size() + wideValues;
         double sampled = Math.max(1, present + nulls);
-        List<Run> runs = sortedRuns();
-        double distinct = distinct(runs, tableRows * present / sampled);
+        double scale = tableRows / sampled;
+double mostDistinct = scale * (wideValues + values.size() * changingShare());
+List<Run> runs = sortedRuns();
+double distinct = distinct(runs, scale, mostDistinct);
         List<Run> common = common(runs, distinct, listLength);
         int fixedBytes = column.type().length();
         return new ColumnStatistics(
@@ -81,34 +91,57 @@ final class ColumnAnalysis {
                 histogram(runs, common, listLength));
     }
 
-    private List<Run> sortedRuns() {
-        Comparator<Object> order = Values.comparator(column.type());
-        values.sort(order);
-        List<Run> runs = new ArrayList<>();
-        for (int start = 0, end = 1; start < values.size(); end++) {
-            if (end < values.size() && order.compare(values.get(start), values.get(end)) == 0)
-                continue;
-            runs.add(new Run(values.get(start), end - start));
-            start = end;
-        }
-        return runs;
-    }
+    /// How often a value differs from the one before it in the table; 1 if that is unknown. A column
+/// has no more distinct values than such changes, and a sorted one has exactly as many.
+private double changingShare() {
+Comparator<Object> order = Values.comparator(column.type());
+double pairs = 1;
+double changes = 1;
+for (int i = 1; i < values.size(); i++) {
+if (values.get(i).range() != values.get(i - 1).range()) continue;
+pairs++;
+if (order.compare(values.get(i).value(), values.get(i - 1).value()) != 0) changes++;
+}
+return changes / pairs;
+}
+
+private List<Run> sortedRuns() {
+Comparator<Sampled> order = Comparator.comparing(Sampled::value, Values.comparator(column.type()));
+values.sort(order);
+List<Run> runs = new ArrayList<>();
+for (int start = 0, end = 1, ranges = 1; start < values.size(); end++) {
+if (end < values.size() && order.compare(values.get(start), values.get(end)) == 0) {
+if (values.get(end).range() != values.get(end - 1).range()) ranges++;
+continue;
+}
+runs.add(new Run(values.get(start).value(), end - start, ranges));
+start = end;
+ranges = 1;
+}
+return runs;
+}
 
     /// The estimator Duj1 of Haas and Stokes: the more values the sample has only once, the more it
     /// has missed. Without such values it has all; with only such values, the column is unique.
-    private double distinct(List<Run> runs, double population) {
-        double sampled = values.size() + wideValues;
-        if (sampled == 0) return 0;
-        double seen = runs.size() + wideValues;
-        double once = runs.stream().filter(run -> run.count() == 1).count() + (double) wideValues;
-        return Math.rint(sampled * seen / (sampled - once + once * sampled / population));
-    }
+    /// Frequent values are counted apart, because they say nothing about the rare ones.
+private double distinct(List<Run> runs, double scale, double most) {
+List<Run> rare = runs.stream().filter(run -> run.ranges() <= MAX_RARE_DRAWS).toList();
+double sampled = draws(rare);
+double seen = runs.size() + wideValues;
+if (sampled == 0) return seen;
+double frequent = runs.size() - rare.size();
+double once = rare.stream().filter(run -> run.ranges() == 1).count() + (double) wideValues;
+double estimate = frequent + sampled * (seen - frequent) / (sampled - once + once / scale);
+return Math.rint(Math.max(seen, Math.min(most, estimate)));
+}
+
+private int draws(List<Run> runs) { return runs.stream().mapToInt(Run::ranges).sum() + wideValues; }
 
     private List<Run> common(List<Run> runs, double distinct, int listLength) {
-        double expected = COMMON_FACTOR * (values.size() + wideValues) / Math.max(1, distinct);
+        double expected = COMMON_FACTOR * draws(runs) / Math.max(1, distinct);
         double leastCount = distinct <= listLength ? 2 : expected + 4 * Math.sqrt(expected) + 2;
         return runs.stream()
-                .filter(run -> run.count() >= leastCount)
+                .filter(run -> run.ranges() >= leastCount)
                 .sorted(Comparator.comparingInt(Run::count).reversed())
                 .limit(listLength)
                 .toList();

@@ -5,7 +5,7 @@ import io.capstan.sql.store.KvPage;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A uniform sample of a table's rows, and their exact number, from one pass.
+/// A uniform sample of the rows that it has seen, and their exact number.
 ///
 /// It keeps the rows whose keys have the smallest hashes. That needs no random numbers, so the same
 /// rows always give the same statistics, and the sample can shrink when rows turn out to be wide.
@@ -26,10 +26,10 @@ final class RowSample {
 
     private long smallestDroppedHash = Long.MAX_VALUE;
     private long keptBytes;
-    private long tableRows;
+    private long seenRows;
 
     void add(KvPage.Entry row) {
-        tableRows++;
+        seenRows++;
         long hash = hash(row.key());
         if (hash >= smallestDroppedHash) return;
         var copy = new Kept(hash, new KvPage.Entry(row.key().compact(), row.value().compact()));
@@ -50,8 +50,8 @@ final class RowSample {
         }
     }
 
-    long tableRows() {
-        return tableRows;
+    long seenRows() {
+        return seenRows;
     }
 
     List<KvPage.Entry> rows() {
@@ -60,7 +60,7 @@ final class RowSample {
     }
 
     /// FNV-1a, then the last step of SplitMix64, which spreads neighbouring keys.
-    private static long hash(Bytes key) {
+    static long hash(Bytes key) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < key.length(); i++) hash = (hash ^ (key.at(i) & 0xff)) * 0x100000001b3L;
         hash = (hash ^ (hash >>> 30)) * 0xbf58476d1ce4e5b9L;

@@ -4,9 +4,9 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.TableStatistics;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
-import io.capstan.sql.store.ScanSource;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StoredStatistics;
@@ -73,24 +73,34 @@ public final class SessionStatistics {
                 uncommitted.containsKey(table.oid())
                         || unpublished.containsKey(table.oid())
                         || !StoredStatistics.hasRowsOf(database.cachedCatalog(), table);
-        ScanSource source =
-                hasOwnRows
-                        ? transaction.rows(table)
-                        : new StoredStatistics(database).committedRows(table);
-        Analysis analysis = Analysis.of(table, source, cached.unreported(), database);
-        if (hasOwnRows) {
-            uncommitted.remove(table.oid());
-            unpublished.put(table.oid(), analysis);
-        } else {
-            analysis.publish(false, database, cached);
-        }
+        var analyzer = new TableAnalyzer(table, cached.unreported(), false, database);
+Analysis analysis = hasOwnRows ? analyzer.readAll(transaction.rows(table)) : analyzer.readCommitted(cached);
+if (hasOwnRows) keepForCommit(analysis);
+else analysis.publish(database, cached);
         return analysis.statistics().rows() + " rows, " + analysis.sampledRows() + " in sample";
     }
 
-    private String analyzeTemporary(TableDefinition table, SqlTransaction transaction) {
+    /// For a load into empty storage. Null if the table gets no automatic statistics.
+public @Nullable TablePass beginLoad(TableDefinition table, SqlCatalog catalog) {
+return !table.storage().isTemporary() && new AnalysisRule(table, catalog).isEnabled() ? new TablePass(table) : null;
+}
+
+/// The pass has seen all rows of the table. A small one is left to the background job.
+public void endLoad(TableDefinition table, TablePass pass) {
+if (!pass.isLarge()) return;
+Changes includes = cached(table.oid()).unreported();
+keepForCommit(new TableAnalyzer(table, includes, true, database).finish(pass));
+}
+
+private void keepForCommit(Analysis analysis) {
+uncommitted.remove(analysis.table().oid());
+unpublished.put(analysis.table().oid(), analysis);
+}
+
+private String analyzeTemporary(TableDefinition table, SqlTransaction transaction) {
         ofTemporary.keySet().removeIf(oid -> transaction.catalog().entry(oid).isEmpty());
         TableStatistics found =
-                Analysis.of(table, transaction.rows(table), Changes.NONE, database).statistics();
+                new TableAnalyzer(table, Changes.NONE, false, database).readAll(transaction.rows(table)).statistics();
         ofTemporary.put(table.oid(), found);
         return found.rows() + " rows";
     }
@@ -105,7 +115,7 @@ public final class SessionStatistics {
                     all.put(oid, StatisticsSummary.decode(row).plus(unreported));
                 });
         unpublished.forEach((oid, own) ->
-                all.put(oid, all.getOrDefault(oid, StatisticsSummary.NONE).after(own, false)));
+                all.put(oid, all.getOrDefault(oid, StatisticsSummary.NONE).after(own)));
         return all;
     }
 
@@ -144,7 +154,7 @@ public final class SessionStatistics {
     private void publish(Analysis analysis) {
         CachedStatistics cached = cached(analysis.table().oid());
         try {
-            analysis.publish(false, database, cached);
+            analysis.publish( database, cached);
         } catch (KvException | SqlException _) {
             // The commit stands, and the background job analyzes the table again.
             cached.count(new Changes(analysis.statistics().rows(), 0));

@@ -53,7 +53,8 @@ public record StatisticsSummary(
     }
 
     /// The time of an analysis identifies it, so it grows even if clocks differ.
-    StatisticsSummary after(Analysis analysis, boolean isAutomatic) {
+    StatisticsSummary after(Analysis analysis) {
+boolean isAutomatic = analysis.automatic();
         var runs =
                 new Runs(
                         (isAutomatic ? automatic : manual).count() + 1,

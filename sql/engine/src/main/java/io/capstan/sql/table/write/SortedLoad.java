@@ -5,6 +5,7 @@ import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.spill.RowSorter;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.table.statistics.TablePass;
 import io.capstan.sql.table.transaction.BulkLoad;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,25 +32,28 @@ final class SortedLoad {
     private final BulkLoad target;
     private final MemoryBudget memory;
     private final @Nullable Consumer<KvPage.Entry> onDuplicate;
-    private @Nullable RowSorter sorter;
+    private final @Nullable TablePass pass;
+private @Nullable RowSorter sorter;
     private long sortedEntries;
 
-    /// `onDuplicate` must throw. It is null if equal keys cannot occur.
+    /// `onDuplicate` must throw. It is null if equal keys cannot occur. `pass` sees what is
+/// written.
     SortedLoad(
             int storageId,
             BulkLoad target,
             MemoryBudget memory,
-            @Nullable Consumer<KvPage.Entry> onDuplicate) {
+            @Nullable Consumer<KvPage.Entry> onDuplicate, @Nullable TablePass pass) {
         this.storageId = storageId;
         this.target = target;
         this.memory = memory;
         this.onDuplicate = onDuplicate;
+this.pass = pass;
     }
 
     void add(List<KvPage.Entry> batch) {
         if (batch.isEmpty()) return;
         if (sorter == null && ascends(batch)) {
-            target.write(batch);
+            write(batch);
             return;
         }
         if (sorter == null) sorter = new RowSorter(Comparator.comparing(row -> at(row, 0)), memory);
@@ -58,7 +62,12 @@ final class SortedLoad {
         target.keepAlive(batch);
     }
 
-    private boolean ascends(List<KvPage.Entry> batch) {
+    private void write(List<KvPage.Entry> batch) {
+target.write(batch);
+if (pass != null) pass.add(batch);
+}
+
+private boolean ascends(List<KvPage.Entry> batch) {
         Bytes previous = target.highestKey(storageId);
         for (KvPage.Entry entry : batch) {
             if (entry.key().compareTo(previous) <= 0) return false;
@@ -80,7 +89,7 @@ final class SortedLoad {
             context.functions().checkInterrupt();
             context.progress().advance(batch.size());
             if (onDuplicate != null) requireNew(batch, previous, highestStored, onDuplicate);
-            target.write(batch);
+            write(batch);
             previous = batch.getLast().key();
         }
         target.flush();

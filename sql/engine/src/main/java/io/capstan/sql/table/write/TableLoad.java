@@ -5,6 +5,7 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.table.statistics.TablePass;
 import io.capstan.sql.table.transaction.BulkLoad;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +28,9 @@ final class TableLoad {
     private final int rowStorageId;
     private int rowBytes;
 
+/// Null unless this load writes the first rows of the table.
+private final @Nullable TablePass pass;
+
     /// By storage id. The rows come first, so that a duplicate entry leads to a stored row.
     private final Map<Integer, SortedLoad> loads = new LinkedHashMap<>();
 
@@ -44,7 +48,8 @@ final class TableLoad {
         this.target = target;
         this.duplicateError = duplicateError;
         rowStorageId = table.definition().storage().id();
-        if (storageIds.contains(rowStorageId))
+        pass = storageIds.contains(rowStorageId) && target.highestKey(rowStorageId).isEmpty() ? context.statistics().beginLoad(table.definition(), context.names().catalog()) : null;
+if (storageIds.contains(rowStorageId))
             add(rowStorageId, table.definition().primaryKey().orElse(null));
         for (BoundIndex bound : table.indexes()) {
             IndexDefinition index = bound.definition();
@@ -60,7 +65,7 @@ final class TableLoad {
                         storageId,
                         target,
                         rules.memory(),
-                        unique == null ? null : entry -> refuse(unique, entry)));
+                        unique == null ? null : entry -> refuse(unique, entry), storageId == rowStorageId ? pass : null));
     }
 
     /// The rows must be complete and valid.
@@ -111,6 +116,7 @@ final class TableLoad {
     /// Returns when everything is stored.
     void finish() {
         loads.values().forEach(load -> load.finish(context));
+if (pass != null) context.statistics().endLoad(table.definition(), pass);
     }
 
     private void refuse(IndexDefinition index, KvPage.Entry duplicate) {
