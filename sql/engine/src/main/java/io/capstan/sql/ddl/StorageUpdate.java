@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the stored rows match the edited catalog: rewrites tables, builds new indexes, and checks
@@ -110,7 +111,14 @@ final class StorageUpdate {
         edit.change().excludeWriters(old);
         edit.asOwnerOf(
                 table,
-                () -> fill(table, context.writable(table).stored().scanAll(context), newIndexes));
+                () ->
+                        fill(
+                                table,
+                                newIndexes,
+                                builder ->
+                                        builder.fill(
+                                                context.writable(table).stored().scanAll(context),
+                                                newIndexes)));
     }
 
     private boolean isEmpty(TableDefinition table) {
@@ -118,8 +126,9 @@ final class StorageUpdate {
     }
 
     /// A rewrite shows its progress like an index build.
-    private void fill(TableDefinition table, RowCursor rows, List<Integer> storageIds) {
-        Supplier<Long> work = () -> new TableBuilder(context, table).fill(rows, storageIds);
+    private void fill(
+            TableDefinition table, List<Integer> storageIds, ToLongFunction<TableBuilder> filler) {
+        Supplier<Long> work = () -> filler.applyAsLong(new TableBuilder(context, table));
         var _ =
                 storageIds.isEmpty()
                         ? work.get()
@@ -160,8 +169,8 @@ final class StorageUpdate {
         edit.change().excludeReaders(old);
         edit.change().excludeWriters(old);
         edit.put(table);
-        RowCursor oldRows =
-                new StoredTable(before.schema(old.schemaOid()).name(), old).scanAll(context);
+        var source = new StoredTable(before.schema(old.schemaOid()).name(), old);
+        RowCursor oldRows = source.scanAll(context);
         var rules = new RowRules(context.writable(table), context);
         int[] oldPositions =
                 table.columns().stream()
@@ -190,9 +199,14 @@ final class StorageUpdate {
         String user = edit.access().identity().role();
         RowCursor ofUser =
                 () -> edit.access().<@Nullable Object @Nullable []>as(user, newRows::next);
+        ToLongFunction<TableBuilder> filler =
+                builder ->
+                        recomputation == null
+                                ? builder.move(source, ofUser)
+                                : builder.fill(ofUser, table.storageIds());
         edit.asOwnerOf(
                 table,
-                () -> edit.change().moveRows(table, () -> fill(table, ofUser, table.storageIds())));
+                () -> edit.change().moveRows(table, () -> fill(table, table.storageIds(), filler)));
     }
 
     private void validateForeignKeys(TableDefinition old, TableDefinition table) {

@@ -112,16 +112,21 @@ public final class TestDatabase {
     }
 
     /// One run of the node's background job. Returns whether nothing is left.
-    public boolean updateStatistics() { return updateStatistics(() -> {}); }
+    public boolean updateStatistics() {
+        return updateStatistics(() -> {});
+    }
 
-public boolean updateStatistics(Runnable betweenBatches) {
+    public boolean updateStatistics(Runnable betweenBatches) {
         return engine.updateStatistics(
                 store,
                 new WaitLimit() {
                     @Override
                     public void check() {}
 
-@Override public void batchEnded(long micros, int rows) { betweenBatches.run(); }
+                    @Override
+                    public void batchEnded(long micros, int rows) {
+                        betweenBatches.run();
+                    }
 
                     @Override
                     public long lockTimeoutMillis() {

@@ -8,6 +8,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.store.KvScan;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,32 @@ class BulkLoadTest {
         assertThat(detail(begin + rows + " union all values (0, 800)")).contains("(b)=(800)");
         String more = "; insert into u select -i, 4998 + i from generate_series(1, 4300) i";
         assertThat(detail(begin + rows + more)).contains("(b)=(4999)");
+    }
+
+    @Test
+    void aNewPrimaryKeyKeepsStoredValuesAndWritesChunksAnew() {
+        db.execute("alter table t add dropped int, add b text not null default 'b'");
+        db.execute("truncate t; " + LOAD);
+        db.execute("alter table t drop dropped, add c int default 3");
+        db.execute("update t set b = repeat('x', 2000000) where a = 4100");
+        String query = "select a, md5(b), c, case when a <> 4100 then xmin end from t order by a";
+        List<String> before = db.rows(query);
+        db.execute("alter table t add primary key (c, a)");
+        db.execute("vacuum");
+        assertThat(db.rows(query)).isEqualTo(before);
+    }
+
+    @Test
+    void aNewPrimaryKeyChecksAllRowsAndFillsTheIndexes() {
+        db.execute("alter table t add b int, add c int default 1; truncate t; " + LOAD);
+        db.execute("update t set b = 7, c = null where a = 4300");
+        String addKey = "alter table t add primary key (a)";
+        assertThat(db.outcome("insert into t values (null); " + addKey)).isEqualTo("23502");
+        assertThat(db.outcome(addKey + ", alter c set not null")).isEqualTo("23502");
+        assertThat(db.outcome(addKey + ", add check (b < 7)")).isEqualTo("23514");
+        assertThat(detail("insert into t values (9); " + addKey)).contains("(a)=(9)");
+        db.execute("create unique index on t (b); " + addKey);
+        assertThat(db.rows("select a from t where b = 7")).containsExactly("4300");
     }
 
     private String detail(String sql) {

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class SampledStatisticsTest {
     private static final int ROWS = 120_000;
-    private static final String SKEWED = "case when g between 30000 and 89999 then 1500 * 1500 else (g / 20) * (g / 20) end";
+    private static final String SKEWED =
+            "case when g between 30000 and 89999 then 1500 * 1500 else (g / 20) * (g / 20) end";
 
     private final TestDatabase db = new TestDatabase();
 
@@ -21,7 +22,9 @@ class SampledStatisticsTest {
     void load() {
         db.store().scanInParts();
         db.store().limitTransactionsTo(ROWS);
-        db.execute("create table t (tenant int, id int, four int, many int, spread int, primary key (tenant, id));" + insert(SKEWED, ROWS));
+        db.execute(
+                "create table t (tenant int, id int, four int, many int, spread int, primary key (tenant, id));"
+                        + insert(SKEWED, ROWS));
     }
 
     @Test
@@ -38,11 +41,17 @@ class SampledStatisticsTest {
     void rangesGiveGoodEstimatesForSkewedKeysAndForValuesThatFollowTheKeys() {
         db.execute("delete from t where id % 11 = 0");
         assertThat(rowsReadBy(() -> db.execute("analyze t"))).isLessThan(ROWS / 3);
-        assertThat(number("reltuples from pg_class where relname = 't'")).isEqualTo(number("count(*) from t"));
+        assertThat(number("reltuples from pg_class where relname = 't'"))
+                .isEqualTo(number("count(*) from t"));
         for (String column : new String[] {"tenant", "id", "four", "many", "spread"})
-            assertThat(distinct(column)).as(column).isCloseTo(number("count(distinct " + column + ") from t"), withinPercentage(30));
-        assertThat(number("most_common_freqs[1] from pg_stats where attname = 'tenant'")).isBetween(0.45, 0.55);
-        assertThat(number("cardinality(most_common_freqs) from pg_stats where attname = 'tenant'")).isEqualTo(1);
+            assertThat(distinct(column))
+                    .as(column)
+                    .isCloseTo(
+                            number("count(distinct " + column + ") from t"), withinPercentage(30));
+        assertThat(number("most_common_freqs[1] from pg_stats where attname = 'tenant'"))
+                .isBetween(0.45, 0.55);
+        assertThat(number("cardinality(most_common_freqs) from pg_stats where attname = 'tenant'"))
+                .isEqualTo(1);
     }
 
     @Test
@@ -50,14 +59,16 @@ class SampledStatisticsTest {
         db.execute(insert("2000000000", ROWS / 4));
         assertThat(rowsReadBy(() -> db.execute("analyze t"))).isLessThan(ROWS * 2 / 3);
         assertThat(rowsReadBy(() -> db.execute("analyze t"))).isLessThan(ROWS / 3);
-        assertThat(number("most_common_freqs[2] from pg_stats where attname = 'tenant'")).isBetween(0.16, 0.24);
+        assertThat(number("most_common_freqs[2] from pg_stats where attname = 'tenant'"))
+                .isBetween(0.16, 0.24);
     }
 
     @Test
     void manyNewRowsInOnePlaceMakeItReadAllRows() {
         db.execute(insert("1001", ROWS / 4));
         assertThat(rowsReadBy(() -> db.execute("analyze t"))).isGreaterThan(ROWS);
-        assertThat(number("most_common_freqs[2] from pg_stats where attname = 'tenant'")).isBetween(0.18, 0.22);
+        assertThat(number("most_common_freqs[2] from pg_stats where attname = 'tenant'"))
+                .isBetween(0.18, 0.22);
     }
 
     @Test
@@ -79,7 +90,11 @@ class SampledStatisticsTest {
     }
 
     private static String insert(String tenant, int rows) {
-        return "insert into t select " + tenant + ", g, g / 4, g / 200, g % 4999 from generate_series(1, " + rows + ") g";
+        return "insert into t select "
+                + tenant
+                + ", g, g / 4, g / 200, g % 4999 from generate_series(1, "
+                + rows
+                + ") g";
     }
 
     private long rowsReadBy(Runnable work) {
@@ -89,7 +104,10 @@ class SampledStatisticsTest {
     }
 
     private double distinct(String column) {
-        return number("greatest(n_distinct, -n_distinct * reltuples) from pg_stats, pg_class where relname = 't' and attname = '" + column + "'");
+        return number(
+                "greatest(n_distinct, -n_distinct * reltuples) from pg_stats, pg_class where relname = 't' and attname = '"
+                        + column
+                        + "'");
     }
 
     private double number(String query) {

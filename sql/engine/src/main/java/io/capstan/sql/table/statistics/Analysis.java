@@ -10,7 +10,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param includes the changes that this node had counted before the first row was read
 /// @param ranges what the next analysis may read instead of all rows
-record Analysis(TableDefinition table, TableStatistics statistics, Changes includes, boolean automatic, int sampledRows, @Nullable SampledRanges ranges) {
+record Analysis(
+        TableDefinition table,
+        TableStatistics statistics,
+        Changes includes,
+        boolean automatic,
+        int sampledRows,
+        @Nullable SampledRanges ranges) {
     /// Stores it for all nodes, unless the table has lost these rows meanwhile.
     void publish(Database database, CachedStatistics cached) {
         new StoredStatistics(database)
@@ -18,8 +24,6 @@ record Analysis(TableDefinition table, TableStatistics statistics, Changes inclu
                         table,
                         old -> StatisticsSummary.decode(old).after(this).encode(),
                         ColumnStatisticsCodec.encode(statistics.columns()))
-                .ifPresent(summary ->
-                        cached.stored(
-                                StatisticsSummary.decode(summary), this));
+                .ifPresent(summary -> cached.stored(StatisticsSummary.decode(summary), this));
     }
 }

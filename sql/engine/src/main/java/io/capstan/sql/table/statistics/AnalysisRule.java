@@ -17,9 +17,9 @@ import java.util.Optional;
 record AnalysisRule(TableDefinition table, SqlCatalog catalog) {
     private static final int DEFAULT_THRESHOLD = 50;
     private static final double DEFAULT_SCALE_FACTOR = 0.1;
-    
-/// PostgreSQL's `autovacuum_naptime`.
-private static final long MIN_PAUSE_MICROS = 60_000_000;
+
+    /// PostgreSQL's `autovacuum_naptime`.
+    private static final long MIN_PAUSE_MICROS = 60_000_000;
 
     /// About a hundred times what reading a row takes.
     private static final long PAUSE_MICROS_PER_ROW = 100;
@@ -43,9 +43,11 @@ private static final long MIN_PAUSE_MICROS = 60_000_000;
                         + Math.max(MIN_PAUSE_MICROS, rows * PAUSE_MICROS_PER_ROW);
     }
 
-    boolean isEnabled() { return option("autovacuum_enabled", SqlType.BOOL).orElse(true).equals(true); }
+    boolean isEnabled() {
+        return option("autovacuum_enabled", SqlType.BOOL).orElse(true).equals(true);
+    }
 
-boolean isWorthReporting(StatisticsSummary summary, long unreportedRows) {
+    boolean isWorthReporting(StatisticsSummary summary, long unreportedRows) {
         return summary.countsRowsOf(table) && unreportedRows > REPORTED_SHARE * threshold(summary);
     }
 

@@ -99,7 +99,8 @@ public final class AutoAnalyzer {
         var stored = new StoredStatistics(database);
         Changes unreported = cache.unreported(database.name(), table.oid());
         if (dueAtMicros(rule, seen, unreported) <= database.unixMicros()) {
-            if (seen.summaryOf(table).rows() < TablePass.LARGE_ROWS || claim(rule, seen, database)) analyze(table, seen, database);
+            if (seen.summaryOf(table).rows() < TablePass.LARGE_ROWS || claim(rule, seen, database))
+                analyze(table, seen, database);
         } else if (rule.isWorthReporting(seen.summaryOf(table), unreported.changedRows())) {
             var _ =
                     stored.update(
@@ -112,31 +113,38 @@ public final class AutoAnalyzer {
     }
 
     /// Moves the stored count of changes to this node's own, so that no other node finds the table
-/// due meanwhile, and this one does again after a failure. False if another was first.
-private boolean claim(AnalysisRule rule, Seen seen, Database database) {
-TableDefinition table = rule.table();
-CachedStatistics cached = cache.of(database.name(), table.oid());
-Optional<Bytes> stored = new StoredStatistics(database).update(table, old -> {
-StatisticsSummary newest = StatisticsSummary.decode(old);
-seen.summaries().put(table.oid(), newest);
-return newest.plus(new Changes(-newest.changedRows(), 0)).encode();
-}, null);
-if (stored.isEmpty()) return false;
-boolean isDue = dueAtMicros(rule, seen, cached.unreported()) <= database.unixMicros();
-cached.count(new Changes(seen.summaryOf(table).changedRows(), 0));
-return isDue;
-}
+    /// due meanwhile, and this one does again after a failure. False if another was first.
+    private boolean claim(AnalysisRule rule, Seen seen, Database database) {
+        TableDefinition table = rule.table();
+        CachedStatistics cached = cache.of(database.name(), table.oid());
+        Optional<Bytes> stored =
+                new StoredStatistics(database)
+                        .update(
+                                table,
+                                old -> {
+                                    StatisticsSummary newest = StatisticsSummary.decode(old);
+                                    seen.summaries().put(table.oid(), newest);
+                                    return newest.plus(new Changes(-newest.changedRows(), 0))
+                                            .encode();
+                                },
+                                null);
+        if (stored.isEmpty()) return false;
+        boolean isDue = dueAtMicros(rule, seen, cached.unreported()) <= database.unixMicros();
+        cached.count(new Changes(seen.summaryOf(table).changedRows(), 0));
+        return isDue;
+    }
 
-private void analyze(TableDefinition table, Seen seen, Database database) {
-CachedStatistics cached = cache.of(database.name(), table.oid());
-Analysis analysis = new TableAnalyzer(table, cached.unreported(), true, database).readCommitted(cached);
-// A new table that is still empty will not stay so.
-if (analysis.statistics().rows() > 0 || seen.summaries().containsKey(table.oid()))
-analysis.publish(database, cached);
-else cached.reported(analysis.includes());
-}
+    private void analyze(TableDefinition table, Seen seen, Database database) {
+        CachedStatistics cached = cache.of(database.name(), table.oid());
+        Analysis analysis =
+                new TableAnalyzer(table, cached.unreported(), true, database).readCommitted(cached);
+        // A new table that is still empty will not stay so.
+        if (analysis.statistics().rows() > 0 || seen.summaries().containsKey(table.oid()))
+            analysis.publish(database, cached);
+        else cached.reported(analysis.includes());
+    }
 
-private static Seen read(long catalogVersion, StoredStatistics stored) {
+    private static Seen read(long catalogVersion, StoredStatistics stored) {
         Map<Integer, StatisticsSummary> summaries = new TreeMap<>();
         stored.readAll(StoredStatistics.Part.SUMMARY, null)
                 .forEach((oid, row) -> summaries.put(oid, StatisticsSummary.decode(row)));

@@ -25,7 +25,7 @@ final class CachedStatistics {
     private volatile Stored stored = new Stored(StatisticsSummary.NONE, TableStatistics.UNKNOWN);
     private volatile Changes unreported = Changes.NONE;
     private volatile long refreshAtMicros;
-private volatile @Nullable SampledRanges ranges;
+    private volatile @Nullable SampledRanges ranges;
 
     /// With `ownRows` more, which the asking transaction has added.
     TableStatistics current(TableDefinition table, long ownRows, Database database) {
@@ -71,13 +71,15 @@ private volatile @Nullable SampledRanges ranges;
 
     /// This node has stored an analysis that includes some of its changes.
     void stored(StatisticsSummary summary, Analysis analysis) {
-remember(summary, analysis.statistics().columns());
-unreported = unreported.minus(analysis.includes());
-ranges = analysis.ranges();
-}
+        remember(summary, analysis.statistics().columns());
+        unreported = unreported.minus(analysis.includes());
+        ranges = analysis.ranges();
+    }
 
-/// Those of this node's last analysis, whose storage the table may have left since.
-@Nullable SampledRanges ranges() { return ranges; }
+    /// Those of this node's last analysis, whose storage the table may have left since.
+    @Nullable SampledRanges ranges() {
+        return ranges;
+    }
 
     /// This node has added these changes to the stored summary.
     void reported(Changes changes) {

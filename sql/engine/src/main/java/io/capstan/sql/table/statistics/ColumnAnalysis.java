@@ -32,9 +32,9 @@ final class ColumnAnalysis {
 
     private static final int MAX_RARE_DRAWS = 50;
 
-private record Sampled(Object value, int range) {}
+    private record Sampled(Object value, int range) {}
 
-private record Run(Object value, int count, int ranges) {}
+    private record Run(Object value, int count, int ranges) {}
 
     private final TableColumn column;
     private final List<Sampled> values = new ArrayList<>();
@@ -48,7 +48,7 @@ private record Run(Object value, int count, int ranges) {}
     }
 
     /// The values of one range must come together, in the order of their keys.
-void add(@Nullable Object value, int range) {
+    void add(@Nullable Object value, int range) {
         if (value == null) {
             nulls++;
             return;
@@ -72,9 +72,9 @@ void add(@Nullable Object value, int range) {
         int present = values.size() + wideValues;
         double sampled = Math.max(1, present + nulls);
         double scale = tableRows / sampled;
-double mostDistinct = scale * (wideValues + values.size() * changingShare());
-List<Run> runs = sortedRuns();
-double distinct = distinct(runs, scale, mostDistinct);
+        double mostDistinct = scale * (wideValues + values.size() * changingShare());
+        List<Run> runs = sortedRuns();
+        double distinct = distinct(runs, scale, mostDistinct);
         List<Run> common = common(runs, distinct, listLength);
         int fixedBytes = column.type().length();
         return new ColumnStatistics(
@@ -91,51 +91,54 @@ double distinct = distinct(runs, scale, mostDistinct);
                 histogram(runs, common, listLength));
     }
 
-    /// How often a value differs from the one before it in the table; 1 if that is unknown. A column
-/// has no more distinct values than such changes, and a sorted one has exactly as many.
-private double changingShare() {
-Comparator<Object> order = Values.comparator(column.type());
-double pairs = 1;
-double changes = 1;
-for (int i = 1; i < values.size(); i++) {
-if (values.get(i).range() != values.get(i - 1).range()) continue;
-pairs++;
-if (order.compare(values.get(i).value(), values.get(i - 1).value()) != 0) changes++;
-}
-return changes / pairs;
-}
+    /// How often a value differs from the one before it in the table; 1 if that is unknown. A
+    /// column has no more distinct values than such changes, and a sorted one has exactly as many.
+    private double changingShare() {
+        Comparator<Object> order = Values.comparator(column.type());
+        double pairs = 1;
+        double changes = 1;
+        for (int i = 1; i < values.size(); i++) {
+            if (values.get(i).range() != values.get(i - 1).range()) continue;
+            pairs++;
+            if (order.compare(values.get(i).value(), values.get(i - 1).value()) != 0) changes++;
+        }
+        return changes / pairs;
+    }
 
-private List<Run> sortedRuns() {
-Comparator<Sampled> order = Comparator.comparing(Sampled::value, Values.comparator(column.type()));
-values.sort(order);
-List<Run> runs = new ArrayList<>();
-for (int start = 0, end = 1, ranges = 1; start < values.size(); end++) {
-if (end < values.size() && order.compare(values.get(start), values.get(end)) == 0) {
-if (values.get(end).range() != values.get(end - 1).range()) ranges++;
-continue;
-}
-runs.add(new Run(values.get(start).value(), end - start, ranges));
-start = end;
-ranges = 1;
-}
-return runs;
-}
+    private List<Run> sortedRuns() {
+        Comparator<Sampled> order =
+                Comparator.comparing(Sampled::value, Values.comparator(column.type()));
+        values.sort(order);
+        List<Run> runs = new ArrayList<>();
+        for (int start = 0, end = 1, ranges = 1; start < values.size(); end++) {
+            if (end < values.size() && order.compare(values.get(start), values.get(end)) == 0) {
+                if (values.get(end).range() != values.get(end - 1).range()) ranges++;
+                continue;
+            }
+            runs.add(new Run(values.get(start).value(), end - start, ranges));
+            start = end;
+            ranges = 1;
+        }
+        return runs;
+    }
 
     /// The estimator Duj1 of Haas and Stokes: the more values the sample has only once, the more it
     /// has missed. Without such values it has all; with only such values, the column is unique.
     /// Frequent values are counted apart, because they say nothing about the rare ones.
-private double distinct(List<Run> runs, double scale, double most) {
-List<Run> rare = runs.stream().filter(run -> run.ranges() <= MAX_RARE_DRAWS).toList();
-double sampled = draws(rare);
-double seen = runs.size() + wideValues;
-if (sampled == 0) return seen;
-double frequent = runs.size() - rare.size();
-double once = rare.stream().filter(run -> run.ranges() == 1).count() + (double) wideValues;
-double estimate = frequent + sampled * (seen - frequent) / (sampled - once + once / scale);
-return Math.rint(Math.max(seen, Math.min(most, estimate)));
-}
+    private double distinct(List<Run> runs, double scale, double most) {
+        List<Run> rare = runs.stream().filter(run -> run.ranges() <= MAX_RARE_DRAWS).toList();
+        double sampled = draws(rare);
+        double seen = runs.size() + wideValues;
+        if (sampled == 0) return seen;
+        double frequent = runs.size() - rare.size();
+        double once = rare.stream().filter(run -> run.ranges() == 1).count() + (double) wideValues;
+        double estimate = frequent + sampled * (seen - frequent) / (sampled - once + once / scale);
+        return Math.rint(Math.max(seen, Math.min(most, estimate)));
+    }
 
-private int draws(List<Run> runs) { return runs.stream().mapToInt(Run::ranges).sum() + wideValues; }
+    private int draws(List<Run> runs) {
+        return runs.stream().mapToInt(Run::ranges).sum() + wideValues;
+    }
 
     private List<Run> common(List<Run> runs, double distinct, int listLength) {
         double expected = COMMON_FACTOR * draws(runs) / Math.max(1, distinct);

@@ -85,7 +85,9 @@ record SampledRanges(List<Range> chosen, long passedRows, Bytes end) {
 
         private boolean isFull() {
             return bytes >= MAX_RANGE_BYTES
-                    || rows >= MIN_RANGE_ROWS + Math.floorMod(hash, MAX_RANGE_ROWS - MIN_RANGE_ROWS);
+                    || rows
+                            >= MIN_RANGE_ROWS
+                                    + Math.floorMod(hash, MAX_RANGE_ROWS - MIN_RANGE_ROWS);
         }
 
         private void cutAt(Bytes key) {

@@ -74,33 +74,40 @@ public final class SessionStatistics {
                         || unpublished.containsKey(table.oid())
                         || !StoredStatistics.hasRowsOf(database.cachedCatalog(), table);
         var analyzer = new TableAnalyzer(table, cached.unreported(), false, database);
-Analysis analysis = hasOwnRows ? analyzer.readAll(transaction.rows(table)) : analyzer.readCommitted(cached);
-if (hasOwnRows) keepForCommit(analysis);
-else analysis.publish(database, cached);
+        Analysis analysis =
+                hasOwnRows
+                        ? analyzer.readAll(transaction.rows(table))
+                        : analyzer.readCommitted(cached);
+        if (hasOwnRows) keepForCommit(analysis);
+        else analysis.publish(database, cached);
         return analysis.statistics().rows() + " rows, " + analysis.sampledRows() + " in sample";
     }
 
     /// For a load into empty storage. Null if the table gets no automatic statistics.
-public @Nullable TablePass beginLoad(TableDefinition table, SqlCatalog catalog) {
-return !table.storage().isTemporary() && new AnalysisRule(table, catalog).isEnabled() ? new TablePass(table) : null;
-}
+    public @Nullable TablePass beginLoad(TableDefinition table, SqlCatalog catalog) {
+        return !table.storage().isTemporary() && new AnalysisRule(table, catalog).isEnabled()
+                ? new TablePass(table)
+                : null;
+    }
 
-/// The pass has seen all rows of the table. A small one is left to the background job.
-public void endLoad(TableDefinition table, TablePass pass) {
-if (!pass.isLarge()) return;
-Changes includes = cached(table.oid()).unreported();
-keepForCommit(new TableAnalyzer(table, includes, true, database).finish(pass));
-}
+    /// The pass has seen all rows of the table. A small one is left to the background job.
+    public void endLoad(TableDefinition table, TablePass pass) {
+        if (!pass.isLarge()) return;
+        Changes includes = cached(table.oid()).unreported();
+        keepForCommit(new TableAnalyzer(table, includes, true, database).finish(pass));
+    }
 
-private void keepForCommit(Analysis analysis) {
-uncommitted.remove(analysis.table().oid());
-unpublished.put(analysis.table().oid(), analysis);
-}
+    private void keepForCommit(Analysis analysis) {
+        uncommitted.remove(analysis.table().oid());
+        unpublished.put(analysis.table().oid(), analysis);
+    }
 
-private String analyzeTemporary(TableDefinition table, SqlTransaction transaction) {
+    private String analyzeTemporary(TableDefinition table, SqlTransaction transaction) {
         ofTemporary.keySet().removeIf(oid -> transaction.catalog().entry(oid).isEmpty());
         TableStatistics found =
-                new TableAnalyzer(table, Changes.NONE, false, database).readAll(transaction.rows(table)).statistics();
+                new TableAnalyzer(table, Changes.NONE, false, database)
+                        .readAll(transaction.rows(table))
+                        .statistics();
         ofTemporary.put(table.oid(), found);
         return found.rows() + " rows";
     }
@@ -154,7 +161,7 @@ private String analyzeTemporary(TableDefinition table, SqlTransaction transactio
     private void publish(Analysis analysis) {
         CachedStatistics cached = cached(analysis.table().oid());
         try {
-            analysis.publish( database, cached);
+            analysis.publish(database, cached);
         } catch (KvException | SqlException _) {
             // The commit stands, and the background job analyzes the table again.
             cached.count(new Changes(analysis.statistics().rows(), 0));

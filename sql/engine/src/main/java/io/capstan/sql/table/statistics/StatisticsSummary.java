@@ -54,7 +54,7 @@ public record StatisticsSummary(
 
     /// The time of an analysis identifies it, so it grows even if clocks differ.
     StatisticsSummary after(Analysis analysis) {
-boolean isAutomatic = analysis.automatic();
+        boolean isAutomatic = analysis.automatic();
         var runs =
                 new Runs(
                         (isAutomatic ? automatic : manual).count() + 1,

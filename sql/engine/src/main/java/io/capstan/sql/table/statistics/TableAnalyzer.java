@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// rests after each page and each column. Decision 43 has the reasons.
 ///
 /// @param includes the changes that this node had counted before the first row was read
-record TableAnalyzer(TableDefinition table, Changes includes, boolean automatic, Database database) {
+record TableAnalyzer(
+        TableDefinition table, Changes includes, boolean automatic, Database database) {
     /// PostgreSQL's default length of the lists of common values and of histograms.
     private static final int MAX_LIST_LENGTH = 100;
 
@@ -43,7 +44,8 @@ record TableAnalyzer(TableDefinition table, Changes includes, boolean automatic,
         if (known == null || !known.end().startsWith(prefix())) return readAll(source);
         StatisticsSummary summary =
                 StatisticsSummary.decode(stored.readAtHand(StoredStatistics.Part.SUMMARY, table));
-        return readRanges(source, known, summary.rows() + summary.addedRows() + includes.addedRows());
+        return readRanges(
+                source, known, summary.rows() + summary.addedRows() + includes.addedRows());
     }
 
     private Analysis readRanges(ScanSource source, SampledRanges known, long countedRows) {
@@ -87,7 +89,14 @@ record TableAnalyzer(TableDefinition table, Changes includes, boolean automatic,
     }
 
     private void scan(ScanSource source, List<KeyRange> keys, Consumer<List<KvPage.Entry>> taker) {
-        var request = new RangeScan.Request(table.storage().keyspace(), keys, false, Integer.MAX_VALUE, 1, PushdownMode.ON);
+        var request =
+                new RangeScan.Request(
+                        table.storage().keyspace(),
+                        keys,
+                        false,
+                        Integer.MAX_VALUE,
+                        1,
+                        PushdownMode.ON);
         var pages = new RangeScan(source, request);
         long startMicros = database.unixMicros();
         while (pages.next(() -> ScanProgram.NONE) instanceof RangeScan.Entries(var page)) {
@@ -98,14 +107,21 @@ record TableAnalyzer(TableDefinition table, Changes includes, boolean automatic,
         endBatch(startMicros, 0);
     }
 
-    private Analysis describe(List<KvPage.Entry> rows, IntUnaryOperator rangeOfRow, long tableRows, @Nullable SampledRanges ranges) {
-        List<ColumnStatistics> columns = rows.isEmpty() ? List.of() : columns(rows, rangeOfRow, tableRows);
-        var statistics = new TableStatistics(tableRows, Math.max(1, database.unixMicros()), columns);
+    private Analysis describe(
+            List<KvPage.Entry> rows,
+            IntUnaryOperator rangeOfRow,
+            long tableRows,
+            @Nullable SampledRanges ranges) {
+        List<ColumnStatistics> columns =
+                rows.isEmpty() ? List.of() : columns(rows, rangeOfRow, tableRows);
+        var statistics =
+                new TableStatistics(tableRows, Math.max(1, database.unixMicros()), columns);
         return new Analysis(table, statistics, includes, automatic, rows.size(), ranges);
     }
 
     /// One column at a time, so that only its values are decoded.
-    private List<ColumnStatistics> columns(List<KvPage.Entry> rows, IntUnaryOperator rangeOfRow, long tableRows) {
+    private List<ColumnStatistics> columns(
+            List<KvPage.Entry> rows, IntUnaryOperator rangeOfRow, long tableRows) {
         RowFormat format = new StoredTable("", table).format();
         List<ColumnStatistics> columns = new ArrayList<>();
         for (TableColumn column : table.columns()) {
@@ -116,7 +132,8 @@ record TableAnalyzer(TableDefinition table, Changes includes, boolean automatic,
             var analysis = new ColumnAnalysis(column);
             for (int i = 0; i < rows.size(); i++) {
                 KvPage.Entry row = rows.get(i);
-                @Nullable Object[] values = format.decode(row.key(), row.value(), wanted, (large, _) -> large);
+                @Nullable Object[] values =
+                        format.decode(row.key(), row.value(), wanted, (large, _) -> large);
                 analysis.add(values[position], rangeOfRow.applyAsInt(i));
             }
             int listLength = Math.min(MAX_LIST_LENGTH, MAX_LISTED_VALUES / table.columns().size());

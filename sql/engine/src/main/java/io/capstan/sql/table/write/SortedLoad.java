@@ -33,21 +33,22 @@ final class SortedLoad {
     private final MemoryBudget memory;
     private final @Nullable Consumer<KvPage.Entry> onDuplicate;
     private final @Nullable TablePass pass;
-private @Nullable RowSorter sorter;
+    private @Nullable RowSorter sorter;
     private long sortedEntries;
 
     /// `onDuplicate` must throw. It is null if equal keys cannot occur. `pass` sees what is
-/// written.
+    /// written.
     SortedLoad(
             int storageId,
             BulkLoad target,
             MemoryBudget memory,
-            @Nullable Consumer<KvPage.Entry> onDuplicate, @Nullable TablePass pass) {
+            @Nullable Consumer<KvPage.Entry> onDuplicate,
+            @Nullable TablePass pass) {
         this.storageId = storageId;
         this.target = target;
         this.memory = memory;
         this.onDuplicate = onDuplicate;
-this.pass = pass;
+        this.pass = pass;
     }
 
     void add(List<KvPage.Entry> batch) {
@@ -63,11 +64,11 @@ this.pass = pass;
     }
 
     private void write(List<KvPage.Entry> batch) {
-target.write(batch);
-if (pass != null) pass.add(batch);
-}
+        target.write(batch);
+        if (pass != null) pass.add(batch);
+    }
 
-private boolean ascends(List<KvPage.Entry> batch) {
+    private boolean ascends(List<KvPage.Entry> batch) {
         Bytes previous = target.highestKey(storageId);
         for (KvPage.Entry entry : batch) {
             if (entry.key().compareTo(previous) <= 0) return false;

@@ -7,6 +7,7 @@ import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.BulkLoad;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Brings the rows of a table in line with its changed definition: fills new storage and checks new
@@ -35,6 +37,28 @@ public final class TableBuilder {
     public long fill(RowCursor rows, List<Integer> storageIds) {
         var batches = new RowBatches(rows, context.functions());
         return fill(batches, batches.isLarge(), storageIds, this::validate);
+    }
+
+    /// Fills all storage with `rows`, which are those of `old` without any value recomputed. If
+    /// they are many and only their key is new, it copies their stored values instead.
+    public long move(StoredTable old, RowCursor rows) {
+        TableDefinition definition = table.definition();
+        List<Integer> storageIds = definition.storageIds();
+        var batches = new RowBatches(rows, context.functions());
+        Optional<BulkLoad> target =
+                batches.isLarge() && PrimaryKeyCopy.isPossible(old.definition(), definition)
+                        ? context.transaction().load(definition, storageIds)
+                        : Optional.empty();
+        if (target.isEmpty()) return fill(batches, batches.isLarge(), storageIds, this::validate);
+        context.progress()
+                .beginPhase(CommandProgress.SCANNING, estimatedRows(context, old.definition()));
+        TableLoad load = load(target.get(), storageIds);
+        var copy = new PrimaryKeyCopy(old, table, context);
+        IntPredicate isDecoded = copy.decodedColumns()::get;
+        long rowCount = copy.run(load, (@Nullable Object[] row) -> validateDecoded(row, isDecoded));
+        load.finish();
+        context.transaction().advanceSnapshot();
+        return rowCount;
     }
 
     /// Fills the empty storage of indexes, whatever other constraints the rows violate.
@@ -113,9 +137,13 @@ public final class TableBuilder {
     }
 
     private void validate(@Nullable Object[] row) {
+        validateDecoded(row, _ -> true);
+    }
+
+    private void validateDecoded(@Nullable Object[] row, IntPredicate isDecoded) {
         List<TableColumn> columns = table.definition().columns();
         for (int i = 0; i < columns.size(); i++) {
-            if (row[i] == null && columns.get(i).notNull())
+            if (row[i] == null && columns.get(i).notNull() && isDecoded.test(i))
                 throw rules.violations().existingNull(columns.get(i));
         }
         for (WritableTable.Check check : table.checks()) {

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Puts new rows and their index entries into storage that nobody else uses yet, each storage id
@@ -28,8 +30,8 @@ final class TableLoad {
     private final int rowStorageId;
     private int rowBytes;
 
-/// Null unless this load writes the first rows of the table.
-private final @Nullable TablePass pass;
+    /// Null unless this load writes the first rows of the table.
+    private final @Nullable TablePass pass;
 
     /// By storage id. The rows come first, so that a duplicate entry leads to a stored row.
     private final Map<Integer, SortedLoad> loads = new LinkedHashMap<>();
@@ -48,8 +50,12 @@ private final @Nullable TablePass pass;
         this.target = target;
         this.duplicateError = duplicateError;
         rowStorageId = table.definition().storage().id();
-        pass = storageIds.contains(rowStorageId) && target.highestKey(rowStorageId).isEmpty() ? context.statistics().beginLoad(table.definition(), context.names().catalog()) : null;
-if (storageIds.contains(rowStorageId))
+        pass =
+                storageIds.contains(rowStorageId) && target.highestKey(rowStorageId).isEmpty()
+                        ? context.statistics()
+                                .beginLoad(table.definition(), context.names().catalog())
+                        : null;
+        if (storageIds.contains(rowStorageId))
             add(rowStorageId, table.definition().primaryKey().orElse(null));
         for (BoundIndex bound : table.indexes()) {
             IndexDefinition index = bound.definition();
@@ -65,15 +71,29 @@ if (storageIds.contains(rowStorageId))
                         storageId,
                         target,
                         rules.memory(),
-                        unique == null ? null : entry -> refuse(unique, entry), storageId == rowStorageId ? pass : null));
+                        unique == null ? null : entry -> refuse(unique, entry),
+                        storageId == rowStorageId ? pass : null));
     }
 
     /// The rows must be complete and valid.
     void add(List<@Nullable Object[]> rows) {
+        write(rows, this::encode);
+    }
+
+    /// For rows whose stored `values` exist already. They need only the columns of their keys.
+    void addEncoded(List<@Nullable Object[]> rows, List<Bytes> values) {
+        write(rows, keyed -> withValues(keyed, values::get));
+    }
+
+    private void write(
+            List<@Nullable Object[]> rows, Function<List<KeyedRow>, List<KvPage.Entry>> encoder) {
         List<KeyedRow> keyed = new ArrayList<>(rows.size());
         for (@Nullable Object[] row : rows) keyed.add(rules.keyed(row));
         loads.forEach((storageId, load) ->
-                load.add(storageId == rowStorageId ? encode(keyed) : entriesOf(keyed, storageId)));
+                load.add(
+                        storageId == rowStorageId
+                                ? encoder.apply(keyed)
+                                : entriesOf(keyed, storageId)));
     }
 
     /// The values share one array. It has room for a little more per row than the last batch took.
@@ -95,10 +115,13 @@ if (storageIds.contains(rowStorageId))
         }
         rowBytes = out.size() / Math.max(1, rows.size());
         Bytes values = out.take().compact();
+        return withValues(rows, i -> values.slice(bounds[i], bounds[i + 1]));
+    }
+
+    private static List<KvPage.Entry> withValues(List<KeyedRow> rows, IntFunction<Bytes> values) {
         List<KvPage.Entry> entries = new ArrayList<>(rows.size());
         for (int i = 0; i < rows.size(); i++)
-            entries.add(
-                    new KvPage.Entry(rows.get(i).key(), values.slice(bounds[i], bounds[i + 1])));
+            entries.add(new KvPage.Entry(rows.get(i).key(), values.apply(i)));
         return entries;
     }
 
@@ -116,7 +139,7 @@ if (storageIds.contains(rowStorageId))
     /// Returns when everything is stored.
     void finish() {
         loads.values().forEach(load -> load.finish(context));
-if (pass != null) context.statistics().endLoad(table.definition(), pass);
+        if (pass != null) context.statistics().endLoad(table.definition(), pass);
     }
 
     private void refuse(IndexDefinition index, KvPage.Entry duplicate) {
