@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Measures all published figures on this commit, and writes them into docs/reference/benchmarks.md and the README.
+# Measures all published figures on this commit, and writes them into docs/reference/benchmarks.md, its chart and the README.
 #   scripts/bench/publish.sh
 # It runs the command in each comment `<!-- measured: COMMAND -->` of the page, and puts its table after the comment.
-# It takes about twenty minutes, and needs an idle machine. Nothing is written unless every command succeeds.
+# It takes about fifty minutes, and needs an idle machine. Nothing is written unless every command succeeds.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 page=docs/reference/benchmarks.md
@@ -50,11 +50,14 @@ fill "$results/page" machine "$results/machine"
     summary "Redis's GET, one node" Valkey '^. get . 64 . valkey'
     summary "Redis's SET, durable on three nodes" Valkey '^. set . 64 . valkey'
     summary 'selects by key, one node' PostgreSQL '^. select-only'
+    summary 'unprepared selects by key' PostgreSQL '^. unprepared select-only'
     summary "pgbench's transactions" PostgreSQL '^. tpcb-like'
+    summary 'order entry' PostgreSQL '^. order entry'
     summary "sysbench's reads and writes" PostgreSQL '^. sysbench'
     summary 'a scan with a filter and a sum' PostgreSQL '^. large filter'
     summary 'loading rows' PostgreSQL '^. pgbench -i'
     summary 'a PL/pgSQL loop of queries' PostgreSQL '^. plpgsql statements'
 } >"$results/summary"
+awk -f scripts/bench/chart.awk "$results/summary" >docs/images/benchmarks.svg
 cp "$results/page" $page
 fill README.md speed "$results/summary"

@@ -1,7 +1,7 @@
 # Sourced by the live tests: three real processes on ports that are free, killed for real.
 # Gives: work (a folder that goes at the end), servers (addresses), capstan (the command), and
 #   begin_cluster [OPTION...]    starts n1, n2, n3 with these options and waits until they serve
-#                                (founders=1: n1 alone; adjacent_ports=1: admin and SQL on the next two ports;
+#                                (founders=1: n1 alone; first_founder=4: n4, n5, n6; adjacent_ports=1: admin and SQL on the next two ports;
 #                                with_gateways='cql etcd': these ports too; with_regions=yes: n1 is in r1, and so on)
 #   start_node N | kill_node N... | pause_node N | resume_node N
 #   add_node N                   starts one more that joins
@@ -94,9 +94,9 @@ sql_port() {
 }
 
 begin_cluster() {
-    local n all
+    local n all first=${first_founder:-1}
     "$capstan" --version >/dev/null # builds where that is due
-    all=$(seq "${founders:-3}")
+    all=$(seq "$first" $((first + ${founders:-3} - 1)))
     for n in $all; do
         native[n]=$(free_port)
         servers+=${servers:+,}127.0.0.1:${native[n]}

@@ -1,5 +1,5 @@
 # Sourced after live/cluster.sh: PostgreSQL servers in the work folder. PG_BIN names the folder of initdb and pg_ctl. Gives
-#   start_postgres       starts one, and sets postgres_url
+#   start_postgres       starts one, and sets postgres_url; with postgres_certificates=FOLDER it has TLS and asks for PGPASSWORD
 #   add_replicas         starts two replicas; from then on a commit waits until one of them has synced it
 #   stop_postgres        stops them all and removes their data; done at the end anyway
 
@@ -33,7 +33,16 @@ start_postgres() {
     postgres_url=postgresql://capstan@127.0.0.1:$postgres_port/postgres
     postgres_folder postgres
     postgres_tool initdb -A trust -U capstan -E UTF8 --locale=C --no-sync "$work/postgres"
+    [ -z "${postgres_certificates:-}" ] || secure_postgres "$work/postgres"
     run_postgres postgres "$postgres_port"
+}
+
+secure_postgres() { # FOLDER
+    local kind
+    postgres_tool postgres --single -D "$1" postgres <<<"alter role capstan password '$PGPASSWORD'" 2>/dev/null
+    for kind in crt key; do install -m 600 -o "$(stat -c %u "$1")" "$postgres_certificates/node.$kind" "$1/server.$kind"; done
+    echo 'ssl = on' >>"$1/postgresql.conf"
+    echo 'hostssl all,replication all 127.0.0.1/32 scram-sha-256' >"$1/pg_hba.conf"
 }
 
 add_replicas() {

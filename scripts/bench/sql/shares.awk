@@ -8,21 +8,26 @@ BEGIN { FS = "\t" }
 }
 
 function cell(values) {
-    return thousands(median(values)) " (" spread(values) ")"
+    return thousands(median(values)) (values ~ /. / ? " (" spread(values) ")" : "")
+}
+
+function speed_beside(other, name) {
+    if (unit[name] == "ms") return ratio(figures[other, name], figures["Capstan", name])
+    return ratio(figures["Capstan", name], figures[other, name])
 }
 
 END {
-    printf "| work | unit | PostgreSQL%s | Capstan on %s | share |\n", (nodes > 1 ? " with two replicas" : ""),
-        (nodes > 1 ? "three nodes" : "one node")
-    print "| --- | --- | ---: | ---: | ---: |"
+    printf "| work | unit | PostgreSQL%s | Capstan on %s |%s share |\n", (nodes > 1 ? " with two replicas" : ""),
+        (nodes > 1 ? "three nodes" : "one node"), (release ? " release " release " | beside it |" : "")
+    print "| --- | --- | ---: | ---: | ---: |" (release ? " ---: | ---: |" : "")
     for (n = 1; n <= names; n++) {
         name = name_at[n]
-        theirs = figures["PostgreSQL", name]
-        ours = figures["Capstan", name]
-        share = unit[name] == "ms" ? ratio(theirs, ours) : ratio(ours, theirs)
-        printf "| %s | %s | %s | %s | %.2f |\n", name, unit[name], cell(theirs), cell(ours), share
+        share = speed_beside("PostgreSQL", name)
+        printf "| %s | %s | %s | %s |", name, unit[name], cell(figures["PostgreSQL", name]), cell(figures["Capstan", name])
+        if (release) printf " %s | %.2f |", cell(figures["Release", name]), speed_beside("Release", name)
+        printf " %.2f |\n", share
         if (name ~ /^analytic /) { logarithms += log(share); queries++ }
     }
-    if (queries) printf "| analytic, geometric mean | | | | %.2f |\n", exp(logarithms / queries)
+    if (queries) printf "| analytic, geometric mean | | | |%s %.2f |\n", (release ? " | |" : ""), exp(logarithms / queries)
     print ""
 }

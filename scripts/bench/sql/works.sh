@@ -2,14 +2,17 @@
 #   prepare_WORK URL            loads its tables
 #   measure_WORK URL SECONDS    prints lines of a name, a unit and a figure, between tabs
 #   check_WORK URL              fails if the work has left wrong rows
-# Transactions come from 16 clients with prepared statements. A query comes from one, and must give PostgreSQL's rows.
+# Transactions come from 16 clients with prepared statements, unless a work says otherwise.
+# A query comes from one, and must give PostgreSQL's rows.
 
 . "$root/scripts/bench/sql/workloads.sh"
 # `load` comes last, because a node is busy with the rows that it drops for minutes afterwards.
-all_works='select-only tpcb-like index-lookup generated-key sysbench orders large analytic plpgsql trigger schema load'
+all_works='first-minute select-only text-select tpcb-like text-tpcb connect index-lookup generated-key'
+all_works+=' sysbench orders large analytic plpgsql trigger schema load'
 
 rate_of() { # NAME, with pgbench's report as input
-    awk -v name="$1" '/^tps/ { printf "%s\tper second\t%.0f\n", name, $3; found = 1 } END { exit !found }'
+    awk -v name="$1" '/^tps/ { printf "%s\tper second\t%.0f\n", name, $3; found = 1 } END { exit !found }' ||
+        fail "$1 has ended no transaction" >&2
 }
 
 # Runs the named statements of a file in turn, and again until a third of the seconds has passed. The first system to answer
@@ -45,17 +48,42 @@ prepare_accounts() {
     query "$1" 'select from pgbench_branches' >/dev/null 2>&1 || measure_load "$1" >/dev/null
 }
 
-run_builtin() { # SCRIPT URL SECONDS
-    pgbench -n -c 16 -M prepared --max-tries 100 -b "$1" -T "$3" "$2" | rate_of "$1"
+run_builtin() { # SCRIPT URL SECONDS [OPTION...]
+    pgbench -n -c 16 -M prepared --max-tries 100 -b "$1" -T "$3" "${@:4}" "$2"
 }
 
 prepare_select-only() { prepare_accounts "$1"; }
-measure_select-only() { run_builtin select-only "$@"; }
+measure_select-only() { run_builtin select-only "$@" | rate_of select-only; }
 check_select-only() { check_load "$1"; }
 
 prepare_tpcb-like() { prepare_accounts "$1"; }
-measure_tpcb-like() { run_builtin tpcb-like "$@"; }
+measure_tpcb-like() { run_builtin tpcb-like "$@" | rate_of tpcb-like; }
 check_tpcb-like() { check_balances "$1"; }
+
+# text-select and text-tpcb: the same unprepared, with the constants in the text.
+prepare_text-select() { prepare_accounts "$1"; }
+measure_text-select() { run_builtin select-only "$@" -M simple | rate_of 'unprepared select-only'; }
+check_text-select() { check_load "$1"; }
+
+prepare_text-tpcb() { prepare_accounts "$1"; }
+measure_text-tpcb() { run_builtin tpcb-like "$@" -M simple | rate_of 'unprepared tpcb-like'; }
+check_text-tpcb() { check_balances "$1"; }
+
+# connect: a new connection for each unprepared select.
+prepare_connect() { prepare_accounts "$1"; }
+measure_connect() { run_builtin select-only "$@" -M simple --connect | rate_of 'connect and select'; }
+check_connect() { check_load "$1"; }
+
+# first-minute: a new server loads the accounts, and runs tpcb-like for twelve times SECONDS, a minute at most. It has one round.
+prepare_first-minute() { :; }
+
+measure_first-minute() {
+    local third=$(($2 < 5 ? 4 * $2 : 20)) n
+    measure_load "$1" | sed 's/^/new server: /'
+    for n in 1 2 3; do run_builtin tpcb-like "$1" $third | rate_of "new server: tpcb-like until second $((n * third))"; done
+}
+
+check_first-minute() { check_balances "$1"; }
 
 # index-lookup: five rows by an ordinary index. generated-key: one row with a `bigserial`, which the client gets back.
 prepare_application() {
