@@ -229,4 +229,16 @@ public final class Bytes implements Comparable<Bytes> {
         }
         return new String(array, offset, shown, StandardCharsets.US_ASCII) + tail;
     }
+
+    /// A copy of the bytes between these positions.
+    @Internal
+    public byte[] toArray(int from, int until) {
+        checkRange(from, until - from);
+        return Arrays.copyOfRange(array, offset + from, offset + until);
+    }
+
+    @Internal
+    public void copyTo(ByteBuffer target) {
+        target.put(array, offset, length);
+    }
 }

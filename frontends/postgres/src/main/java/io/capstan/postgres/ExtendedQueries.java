@@ -8,12 +8,16 @@ import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.type.BinaryFormat;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.UnreadValue;
+import io.capstan.sql.type.Utf8;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the messages that take a statement through its steps one by one: Parse, Bind, Describe,
@@ -41,8 +45,8 @@ final class ExtendedQueries {
     }
 
     /// Returns whether [#parse] may run on the loop.
-    boolean prepareShort(MessageBody body) {
-        ParseMessage parse = begin(body);
+    boolean prepareShort(ParseMessage parse) {
+        begin(parse);
         preparedShort =
                 parse.name().isEmpty()
                         ? session.prepareShortUnnamed(parse.text(), parse.oids())
@@ -50,20 +54,20 @@ final class ExtendedQueries {
         return preparedShort != null;
     }
 
-    void parse(MessageBody body) {
+    void parse(ParseMessage parse) {
         PreparedStatement statement = preparedShort;
         preparedShort = null;
-        ParseMessage parse = begin(body);
-        if (statement == null) statement = prepare(parse.text(), parse.oids());
+        if (statement == null) {
+            begin(parse);
+            statement = prepare(parse.text(), parse.oids());
+        }
         statements.add(parse.name(), statement, parse.text());
         out.parseComplete();
     }
 
-    private ParseMessage begin(MessageBody body) {
-        ParseMessage parse = ParseMessage.read(body);
+    private void begin(ParseMessage parse) {
         if (parse.name().isEmpty()) statements.close("");
         TraceComment.find(parse.text()).ifPresent(connection::setTrace);
-        return parse;
     }
 
     private PreparedStatement prepare(String text, List<Integer> oids) {
@@ -75,32 +79,25 @@ final class ExtendedQueries {
         return parsed.isEmpty() ? EmptyStatement.INSTANCE : parsed.getFirst().prepare(oids);
     }
 
-    boolean bindsAtOnce(MessageBody body) {
-        var _ = body.text();
-        PreparedStatement statement = statements.get(body.text());
-        if (!statement.isShort()) return false;
-        if (statement.knowsColumns()) return true;
-        var _ = FormatCodes.read(body);
-        for (int left = body.u16(); left > 0; left--) {
-            var _ = body.value();
-        }
-        return !FormatCodes.read(body).isPerValue();
+    boolean bindsAtOnce(BindMessage bind) {
+        PreparedStatement statement = statements.get(bind.statement());
+        return statement.isShort()
+                && (!bind.resultFormats().isPerValue() || statement.knowsColumns());
     }
 
-    void bind(MessageBody body) {
-        String name = body.text();
-        String statementName = body.text();
+    void bind(BindMessage bind) {
+        String name = bind.portal();
+        String statementName = bind.statement();
         PreparedStatement statement = statements.get(statementName);
         @Nullable Object[] parameters =
-                readParameters(body, statementName, statement.parameterTypes());
-        FormatCodes formats = FormatCodes.read(body);
-        body.expectEnd();
+                readParameters(bind.arguments(), statementName, statement.parameterTypes());
+        FormatCodes formats = bind.resultFormats();
         if (formats.isPerValue())
             statement
                     .columns()
                     .ifPresent(columns -> formats.checkCount(columns.size(), "result columns"));
         if (session.declaredCursor(name).isPresent()) throw Portals.duplicate(name);
-        portals.makeRoom(name, body.length());
+        portals.makeRoom(name, bind.sizeBytes());
         portals.add(
                 name,
                 new OpenPortal(
@@ -108,16 +105,14 @@ final class ExtendedQueries {
                         statement,
                         statement.bind(parameters),
                         formats,
-                        body.length(),
-                        statements.isUrgent(statementName)));
+                        bind.sizeBytes(),
+                        statements.textOf(statementName)));
         out.bindComplete();
     }
 
     private @Nullable Object[] readParameters(
-            MessageBody body, String statementName, List<SqlType> types) {
-        FormatCodes formats = FormatCodes.read(body);
-        int count = body.u16();
-        formats.checkCount(count, "parameters");
+            Arguments arguments, String statementName, List<SqlType> types) {
+        int count = arguments.values().size();
         if (count != types.size())
             throw MessageBody.violation(
                     "bind message supplies "
@@ -128,14 +123,12 @@ final class ExtendedQueries {
                             + types.size());
         @Nullable Object[] parameters = new Object[count];
         for (int i = 0; i < count; i++) {
-            Bytes value = body.value(types.get(i), formats.isBinary(i));
-            if (types.get(i).userType() != null) {
-                parameters[i] = new UnreadValue(value, formats.isBinary(i));
-                continue;
-            }
-            if (value == null) continue;
             try {
-                parameters[i] = formats.decode(i, types.get(i), value, session.typeContext());
+                parameters[i] =
+                        decode(
+                                arguments.values().get(i),
+                                types.get(i),
+                                arguments.formats().isBinary(i));
             } catch (SqlException invalid) {
                 throw invalid.withContext("parameter $" + (i + 1));
             }
@@ -143,10 +136,22 @@ final class ExtendedQueries {
         return parameters;
     }
 
+    private @Nullable Object decode(@Nullable Bytes sent, SqlType type, boolean isBinary) {
+        ClientEncoding encoding = out.encoding();
+        Bytes value =
+                sent != null && encoding.converts(type, isBinary) ? encoding.toUtf8(sent) : sent;
+        if (type.userType() != null) return new UnreadValue(value, isBinary);
+        if (value == null) return null;
+        return isBinary
+                ? BinaryFormat.decode(type, value, session.typeContext())
+                : TextFormat.parse(type, Utf8.decode(value), session.typeContext());
+    }
+
     /// FunctionCall, with which drivers use large objects.
     void call(MessageBody body) {
         PreparedStatement statement = calls.computeIfAbsent(body.i32(), session::prepareCall);
-        @Nullable Object[] arguments = readParameters(body, "", statement.parameterTypes());
+        @Nullable Object[] arguments =
+                readParameters(Arguments.read(body), "", statement.parameterTypes());
         var format = new FormatCodes(List.of(body.u16() != 0));
         body.expectEnd();
         Portal portal = statement.bind(arguments);
@@ -165,18 +170,16 @@ final class ExtendedQueries {
         }
     }
 
-    boolean describesAtOnce(MessageBody body, boolean unnamedExecuteFollows) {
-        Target target = Target.read(body);
+    boolean describesAtOnce(Target target, BooleanSupplier unnamedExecuteFollows) {
         String name = target.name();
         if (!target.isPortal()) return statements.get(name).knowsColumns();
-        return portals.contains(name)
-                && portals.get(name).describesAtOnce(unnamedExecuteFollows && name.isEmpty());
+        OpenPortal portal = portals.find(name);
+        return portal != null && portal.describesAtOnce(unnamedExecuteFollows);
     }
 
-    void describe(MessageBody body, boolean unnamedExecuteFollows) {
-        Target target = Target.read(body);
+    void describe(Target target, BooleanSupplier unnamedExecuteFollows) {
         if (target.isPortal()) {
-            portal(target.name()).describe(unnamedExecuteFollows && target.name().isEmpty(), out);
+            portal(target.name()).describe(unnamedExecuteFollows, out);
             return;
         }
         PreparedStatement statement = statements.get(target.name());
@@ -188,30 +191,25 @@ final class ExtendedQueries {
     }
 
     /// Returns whether [#execute] may run on the loop, and makes the offer on which that depends.
-    boolean offer(MessageBody body, boolean syncFollows, PendingOffer offer) {
-        String name = body.text();
-        int maxRows = body.i32();
-        body.expectEnd();
-        return portals.contains(name) && portals.get(name).offer(maxRows, syncFollows, offer);
+    boolean offer(ExecuteMessage execute, boolean syncFollows, PendingOffer offer) {
+        OpenPortal portal = portals.find(execute.portal());
+        return portal != null && portal.offer(execute.maxRows(), syncFollows, offer);
     }
 
-    void execute(MessageBody body, boolean syncFollows) {
-        String name = body.text();
-        int maxRows = body.i32();
-        body.expectEnd();
-        portal(name)
-                .execute(maxRows, syncFollows, session, out)
-                .map(tag -> portals.contains(name) ? tag : tag.replace("FETCH", "SELECT"))
-                .ifPresentOrElse(this::complete, out::portalSuspended);
+    void execute(ExecuteMessage execute, boolean syncFollows) {
+        String tag = portal(execute.portal()).execute(execute.maxRows(), syncFollows, session, out);
+        if (tag == null) out.portalSuspended();
+        else complete(portals.contains(execute.portal()) ? tag : tag.replace("FETCH", "SELECT"));
     }
 
     /// The session keeps the position of a declared cursor, so each message gets a new portal.
     private OpenPortal portal(String name) {
-        if (portals.contains(name)) return portals.get(name);
+        OpenPortal open = portals.find(name);
+        if (open != null) return open;
         PreparedStatement fetch =
                 session.declaredCursor(name).orElseThrow(() -> Portals.undefined(name));
         return new OpenPortal(
-                name, fetch, fetch.bind(new Object[0]), FormatCodes.preferredBy(fetch), 0, false);
+                name, fetch, fetch.bind(new Object[0]), FormatCodes.preferredBy(fetch), 0, "");
     }
 
     private void complete(String tag) {
@@ -220,13 +218,11 @@ final class ExtendedQueries {
         portals.commandCompleted(tag, session.transactionStatus());
     }
 
-    boolean closesAtOnce(MessageBody body) {
-        Target target = Target.read(body);
+    boolean closesAtOnce(Target target) {
         return !target.isPortal() || portals.contains(target.name());
     }
 
-    void close(MessageBody body) {
-        Target target = Target.read(body);
+    void close(Target target) {
         if (!target.isPortal()) statements.close(target.name());
         else if (portals.contains(target.name())) portals.close(target.name());
         else session.closeCursor(target.name());
@@ -239,15 +235,10 @@ final class ExtendedQueries {
         portals.close("");
     }
 
-    /// Whether a Parse, Bind, Describe or Execute concerns one of the [UrgentStatements].
-    boolean isUrgent(MessageType type, MessageBody body) {
-        if (type == MessageType.PARSE)
-            return UrgentStatements.includes(ParseMessage.read(body).text());
-        Target target =
-                type == MessageType.DESCRIBE ? Target.read(body) : new Target(true, body.text());
-        if (type == MessageType.BIND) return statements.isUrgent(body.text());
-        return target.isPortal()
-                ? portals.contains(target.name()) && portals.get(target.name()).isUrgent()
-                : statements.isUrgent(target.name());
+    /// Whether it runs one of the [UrgentStatements].
+    boolean isUrgent(Target target) {
+        if (!target.isPortal()) return UrgentStatements.includes(statements.textOf(target.name()));
+        OpenPortal portal = portals.find(target.name());
+        return portal != null && portal.isUrgent();
     }
 }

@@ -8,7 +8,6 @@ import io.capstan.sql.type.BinaryFormat;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
-import io.capstan.sql.type.Utf8;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,15 +23,20 @@ record FormatCodes(List<Boolean> binary) {
     }
 
     static FormatCodes read(MessageBody body) {
+        int count = body.u16();
+        if (count == 0) return TEXT;
+        if (count == 1) return readIsBinary(body) ? BINARY : TEXT;
         List<Boolean> binary = new ArrayList<>();
-        for (int left = body.u16(); left > 0; left--) {
-            int code = body.u16();
-            if (code > 1)
-                throw new SqlException(
-                        SqlState.INVALID_PARAMETER_VALUE, "unsupported format code: " + code);
-            binary.add(code == 1);
-        }
+        for (int i = 0; i < count; i++) binary.add(readIsBinary(body));
         return new FormatCodes(binary);
+    }
+
+    private static boolean readIsBinary(MessageBody body) {
+        int code = body.u16();
+        if (code > 1)
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE, "unsupported format code: " + code);
+        return code == 1;
     }
 
     /// Checks that the codes fit `count` values, which the message calls `what`.
@@ -57,11 +61,5 @@ record FormatCodes(List<Boolean> binary) {
                         ? BinaryFormat.encode(type, value, context)
                         : TextFormat.encode(type, value, context);
         return encoding.fromUtf8(utf8, type, isBinary(index));
-    }
-
-    Object decode(int index, SqlType type, Bytes value, TypeContext context) {
-        return isBinary(index)
-                ? BinaryFormat.decode(type, value, context)
-                : TextFormat.parse(type, Utf8.decode(value), context);
     }
 }

@@ -22,6 +22,9 @@ final class InputDeadline {
     private Wait wait = Wait.NONE;
     private int partsLeft;
 
+    /// At first the connection has the deadline of its handshake.
+    private boolean isSet = true;
+
     InputDeadline(ClientConnection connection, SqlSession session) {
         this.connection = connection;
         this.session = session;
@@ -33,7 +36,7 @@ final class InputDeadline {
         if (wait != wanted || partsLeft != unreadBytes / PART_BYTES) {
             partsLeft = unreadBytes / PART_BYTES;
             wait = wanted;
-            connection.setDeadline(
+            set(
                     betweenMessages
                             ? session.idleTimeoutMillis()
                             : MessageReader.MESSAGE_TIMEOUT_MILLIS);
@@ -52,12 +55,22 @@ final class InputDeadline {
     /// The node waits, not its client.
     void wakeSoon() {
         restart();
-        connection.setDeadline(1);
+        set(1);
     }
 
     void stop() {
         restart();
-        connection.setDeadline(ClientConnection.NO_DEADLINE);
+        set(ClientConnection.NO_DEADLINE);
+    }
+
+    void limitWaitForThread() {
+        set(session.statementTimeoutMillis());
+    }
+
+    private void set(long millis) {
+        if (!isSet && millis == ClientConnection.NO_DEADLINE) return;
+        isSet = millis != ClientConnection.NO_DEADLINE;
+        connection.setDeadline(millis);
     }
 
     private FatalError idleTimeout() {

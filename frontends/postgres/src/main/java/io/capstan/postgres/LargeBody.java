@@ -96,7 +96,7 @@ final class LargeBody {
         }
     }
 
-    Bytes bytes() {
+    byte[] bytes() {
         if (refusal != null) throw refusal;
         if (blocks.size() > 1) {
             byte[] whole = new byte[length];
@@ -105,7 +105,7 @@ final class LargeBody {
             blocks.clear();
             blocks.add(whole);
         }
-        return Bytes.wrap(blocks.getFirst());
+        return blocks.getFirst();
     }
 
     void release() {

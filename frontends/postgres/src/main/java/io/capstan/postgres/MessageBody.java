@@ -3,17 +3,22 @@ package io.capstan.postgres;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.Utf8;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the fields of one message in order. A field that does not fit is the error 08P01.
 final class MessageBody {
-    private final Bytes bytes;
+    private static final VarHandle INT =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+    private final byte[] bytes;
     private final ClientEncoding encoding;
     private int position;
 
-    MessageBody(Bytes bytes, ClientEncoding encoding) {
+    MessageBody(byte[] bytes, ClientEncoding encoding) {
         this.bytes = bytes;
         this.encoding = encoding;
     }
@@ -23,56 +28,61 @@ final class MessageBody {
     }
 
     int length() {
-        return bytes.length();
+        return bytes.length;
     }
 
     int u8() {
-        return bytes.at(advance(1)) & 0xff;
+        return bytes[advance(1)] & 0xff;
     }
 
     int u16() {
-        return (u8() << 8) | u8();
+        int at = advance(Short.BYTES);
+        return ((bytes[at] & 0xff) << 8) | (bytes[at + 1] & 0xff);
     }
 
     int i32() {
-        return bytes.intAt(advance(Integer.BYTES));
+        return (int) INT.get(bytes, advance(Integer.BYTES));
     }
 
     /// A value that follows its length. The length -1 stands for NULL.
     @Nullable Bytes value() {
         int length = i32();
         if (length == -1) return null;
-        int start = advance(length);
-        return bytes.slice(start, position);
-    }
-
-    /// The same, with its text in UTF-8.
-    @Nullable Bytes value(SqlType type, boolean binary) {
-        Bytes value = value();
-        return value != null && encoding.converts(type, binary) ? encoding.toUtf8(value) : value;
+        return Bytes.wrap(bytes, advance(length), length);
     }
 
     /// A string that ends with a zero byte.
     String text() {
         int start = position;
-        while (position < bytes.length() && bytes.at(position) != 0) position++;
-        if (position == bytes.length()) throw violation("invalid string in message");
-        int end = position++;
-        return start == end ? "" : Utf8.decode(encoding.toUtf8(bytes.slice(start, end)));
+        int end = start;
+        while (end < bytes.length && bytes[end] != 0) end++;
+        if (end == bytes.length) throw violation("invalid string in message");
+        position = end + 1;
+        return start == end
+                ? ""
+                : Utf8.decode(encoding.toUtf8(Bytes.wrap(bytes, start, end - start)));
     }
 
     Bytes rest() {
-        return bytes.slice(advance(bytes.length() - position), bytes.length());
+        int length = bytes.length - position;
+        return Bytes.wrap(bytes, advance(length), length);
     }
 
     void expectEnd() {
-        if (position != bytes.length()) throw violation("invalid message format");
+        if (position != bytes.length) throw violation("invalid message format");
     }
 
     private int advance(int count) {
-        if (count < 0 || count > bytes.length() - position)
+        if (count < 0 || count > bytes.length - position)
             throw violation("insufficient data left in message");
         position += count;
         return position - count;
+    }
+
+    /// The body of a message that has nothing but a string.
+    String onlyText() {
+        String text = text();
+        expectEnd();
+        return text;
     }
 }

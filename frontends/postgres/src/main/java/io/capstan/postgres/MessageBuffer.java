@@ -35,7 +35,8 @@ final class MessageBuffer {
 
     MessageBuffer begin(char type) {
         buffer.position(completeBytes);
-        return u8(type).i32(0);
+        withRoom(1 + Integer.BYTES).put((byte) type).putInt(0);
+        return this;
     }
 
     MessageBuffer u8(int value) {
@@ -54,17 +55,15 @@ final class MessageBuffer {
     }
 
     MessageBuffer bytes(Bytes value) {
-        int at = withRoom(value.length()).position();
-        value.copyTo(buffer.array(), at);
-        buffer.position(at + value.length());
+        value.copyTo(withRoom(value.length()));
         return this;
     }
 
     /// Writes a string and the zero byte that ends it.
     MessageBuffer text(String value) {
         byte[] encoded = value.replace('\0', '?').getBytes(encoding.charset());
-        withRoom(encoded.length).put(encoded);
-        return u8(0);
+        withRoom(encoded.length + 1).put(encoded).put((byte) 0);
+        return this;
     }
 
     void end() {

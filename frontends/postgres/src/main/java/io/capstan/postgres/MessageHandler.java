@@ -5,6 +5,7 @@ import io.capstan.serving.session.Priority;
 import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;
+import java.util.function.BooleanSupplier;
 
 /// Carries out one message, and knows which ones the event loop can carry out. The same code
 /// answers a message on the loop and in the pool.
@@ -26,6 +27,7 @@ final class MessageHandler {
     private final SimpleQueries simple;
     private final ExtendedQueries extended;
     private final PendingOffer offer;
+    private final BooleanSupplier unnamedExecuteFollows;
 
     MessageHandler(
             ClientConnection connection,
@@ -40,6 +42,7 @@ final class MessageHandler {
         simple = new SimpleQueries(connection, session, portals, out);
         extended = new ExtendedQueries(connection, session, portals, out);
         offer = new PendingOffer(connection);
+        unnamedExecuteFollows = in::isUnnamedExecuteNext;
     }
 
     Progress handleOnLoop(MessageType type) {
@@ -65,13 +68,14 @@ final class MessageHandler {
         return switch (type) {
             case QUERY -> {
                 extended.closeUnnamed();
-                yield simple.offer(in.body(), offer);
+                yield simple.offer(in.fields(MessageBody::onlyText), offer);
             }
-            case PARSE -> extended.prepareShort(in.body());
-            case BIND -> extended.bindsAtOnce(in.body());
-            case DESCRIBE -> extended.describesAtOnce(in.body(), in.isUnnamedExecuteNext());
-            case EXECUTE -> extended.offer(in.body(), in.isSyncNext(), offer);
-            case CLOSE -> extended.closesAtOnce(in.body());
+            case PARSE -> extended.prepareShort(in.fields(ParseMessage::read));
+            case BIND -> extended.bindsAtOnce(in.fields(BindMessage::read));
+            case DESCRIBE ->
+                    extended.describesAtOnce(in.fields(Target::read), unnamedExecuteFollows);
+            case EXECUTE -> extended.offer(in.fields(ExecuteMessage::read), in.isSyncNext(), offer);
+            case CLOSE -> extended.closesAtOnce(in.fields(Target::read));
             case SYNC -> {
                 offer.make(session::offerSync);
                 yield true;
@@ -85,13 +89,13 @@ final class MessageHandler {
         switch (type) {
             case QUERY -> {
                 extended.closeUnnamed();
-                simple.query(in.body());
+                simple.query(in.fields(MessageBody::onlyText));
             }
-            case PARSE -> extended.parse(in.body());
-            case BIND -> extended.bind(in.body());
-            case DESCRIBE -> extended.describe(in.body(), in.isUnnamedExecuteNext());
-            case EXECUTE -> extended.execute(in.body(), in.isSyncNext());
-            case CLOSE -> extended.close(in.body());
+            case PARSE -> extended.parse(in.fields(ParseMessage::read));
+            case BIND -> extended.bind(in.fields(BindMessage::read));
+            case DESCRIBE -> extended.describe(in.fields(Target::read), unnamedExecuteFollows);
+            case EXECUTE -> extended.execute(in.fields(ExecuteMessage::read), in.isSyncNext());
+            case CLOSE -> extended.close(in.fields(Target::read));
             case FLUSH -> out.flush();
             case SYNC -> session.sync();
             case FUNCTION_CALL -> extended.call(in.body());
@@ -108,8 +112,15 @@ final class MessageHandler {
     private boolean isUrgent(MessageType type) {
         try {
             return switch (type) {
-                case QUERY -> UrgentStatements.includes(in.body().text());
-                case PARSE, BIND, DESCRIBE, EXECUTE -> extended.isUrgent(type, in.body());
+                case QUERY -> UrgentStatements.includes(in.fields(MessageBody::onlyText));
+                case PARSE -> UrgentStatements.includes(in.fields(ParseMessage::read).text());
+                case BIND ->
+                        extended.isUrgent(
+                                new Target(false, in.fields(BindMessage::read).statement()));
+                case DESCRIBE -> extended.isUrgent(in.fields(Target::read));
+                case EXECUTE ->
+                        extended.isUrgent(
+                                new Target(true, in.fields(ExecuteMessage::read).portal()));
                 case SYNC -> true;
                 case CLOSE, FLUSH, FUNCTION_CALL, COPY_DATA, COPY_DONE, COPY_FAIL, TERMINATE ->
                         false;

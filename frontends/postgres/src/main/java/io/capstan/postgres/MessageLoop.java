@@ -74,12 +74,15 @@ final class MessageLoop {
             throw new ConnectionEnded(ConnectionEnded.Reason.CLOSED);
         if (!connection.isWritable()) return null;
         current = next();
+        if (current != null) {
+            deadline.stop();
+            notifications.stop();
+            return current;
+        }
         if (in.awaitsCredit()) deadline.wakeSoon();
-        else if (current == null) deadline.awaitInput(in.isBetweenMessages(), in.unreadBodyBytes());
-        else deadline.stop();
-        if (current == null) notifications.sendIfIdle();
-        else notifications.stop();
-        return current;
+        else deadline.awaitInput(in.isBetweenMessages(), in.unreadBodyBytes());
+        notifications.sendIfIdle();
+        return null;
     }
 
     private Priority priorityToFinish(MessageType type) {
@@ -143,7 +146,7 @@ final class MessageLoop {
     }
 
     void limitWaitForThread() {
-        connection.setDeadline(session.statementTimeoutMillis());
+        deadline.limitWaitForThread();
     }
 
     /// Fails the message that has waited for a thread.

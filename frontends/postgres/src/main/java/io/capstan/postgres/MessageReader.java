@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.sql.error.SqlState;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Splits a client's bytes into messages. [#header] begins one; the caller then decides whether to
@@ -28,11 +29,13 @@ final class MessageReader {
     private final ClientConnection connection;
     private Bytes input = Bytes.EMPTY;
     private int position;
+    private int available;
     private ClientEncoding encoding = ClientEncoding.UTF8;
     private @Nullable MessageType type;
     private int unreadBodyBytes;
-    private @Nullable Bytes smallBody;
+    private byte @Nullable [] smallBody;
     private @Nullable LargeBody largeBody;
+    private @Nullable Object fields;
 
     MessageReader(ClientConnection connection) {
         this.connection = connection;
@@ -61,7 +64,7 @@ final class MessageReader {
                     SqlState.PROTOCOL_VIOLATION,
                     "invalid length of startup packet; this port speaks PostgreSQL's protocol");
         if (!has(typeBytes + length)) return null;
-        position += typeBytes + Integer.BYTES;
+        skip(typeBytes + Integer.BYTES);
         return new MessageBody(take(length - Integer.BYTES), encoding);
     }
 
@@ -75,7 +78,7 @@ final class MessageReader {
         int length = input.intAt(position + 1);
         if (length < Integer.BYTES || length > MAX_ANNOUNCED_BYTES)
             throw new FatalError(SqlState.PROTOCOL_VIOLATION, "invalid message length");
-        position += HEADER_BYTES;
+        skip(HEADER_BYTES);
         unreadBodyBytes = length - Integer.BYTES;
         type = announced;
         return announced;
@@ -86,7 +89,8 @@ final class MessageReader {
         if (smallBody != null) return true;
         if (largeBody == null && unreadBodyBytes <= SMALL_BYTES) {
             if (!has(unreadBodyBytes)) return false;
-            smallBody = takeBodyPiece().compact();
+            smallBody = take(unreadBodyBytes);
+            unreadBodyBytes = 0;
             return true;
         }
         if (largeBody == null) largeBody = new LargeBody(connection, unreadBodyBytes);
@@ -115,10 +119,18 @@ final class MessageReader {
                 encoding);
     }
 
+    /// The collected body, which only the first call decodes.
+    @SuppressWarnings("unchecked") // Each type of message has one decoder.
+    <T> T fields(Function<MessageBody, T> decoder) {
+        if (fields == null) fields = decoder.apply(body());
+        return (T) fields;
+    }
+
     void finishMessage() {
         if (largeBody != null) largeBody.release();
         largeBody = null;
         smallBody = null;
+        fields = null;
         type = null;
     }
 
@@ -139,7 +151,7 @@ final class MessageReader {
 
     /// The next piece of a body that is not collected; empty at its end.
     Bytes awaitBodyPiece() {
-        if (unreadBodyBytes > 0 && available() == 0)
+        if (unreadBodyBytes > 0 && available == 0)
             append(connection.awaitRead(MESSAGE_TIMEOUT_MILLIS));
         return takeBodyPiece();
     }
@@ -151,7 +163,7 @@ final class MessageReader {
 
     /// Whether a Sync has already arrived behind the collected body.
     boolean isSyncNext() {
-        return unreadBodyBytes == 0 && available() > 0 && input.at(position) == 'S';
+        return unreadBodyBytes == 0 && available > 0 && input.at(position) == 'S';
     }
 
     /// Whether an Execute of the unnamed portal has already arrived behind the collected body.
@@ -162,22 +174,28 @@ final class MessageReader {
 
     /// Whether no byte of the next message has been seen.
     boolean isBetweenMessages() {
-        return type == null && unreadBodyBytes == 0 && available() == 0;
+        return type == null && unreadBodyBytes == 0 && available == 0;
     }
 
     private Bytes takeBodyPiece() {
-        Bytes piece = take(Math.min(unreadBodyBytes, available()));
-        unreadBodyBytes -= piece.length();
-        return piece;
-    }
-
-    private Bytes take(int count) {
-        position += count;
+        int count = Math.min(unreadBodyBytes, available);
+        unreadBodyBytes -= count;
+        skip(count);
         return input.slice(position - count, position);
     }
 
+    private byte[] take(int count) {
+        skip(count);
+        return input.toArray(position - count, position);
+    }
+
+    private void skip(int count) {
+        position += count;
+        available -= count;
+    }
+
     private boolean has(int count) {
-        while (available() < count) {
+        while (available < count) {
             Bytes more = connection.read();
             append(more);
             if (more.isEmpty()) return false;
@@ -187,11 +205,8 @@ final class MessageReader {
 
     /// Also drops what has been read, so that an idle session keeps no input.
     private void append(Bytes more) {
-        input = available() == 0 ? more : input.slice(position, input.length()).concat(more);
+        input = available == 0 ? more : input.slice(position, input.length()).concat(more);
         position = 0;
-    }
-
-    private int available() {
-        return input.length() - position;
+        available = input.length();
     }
 }

@@ -10,7 +10,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A portal of the extended protocol: it sends its rows in the formats that the client chose, as
@@ -29,7 +29,7 @@ final class OpenPortal {
     private final FormatCodes formats;
     private final int sizeBytes;
     private State state = State.NEW;
-    private final boolean isUrgent;
+    private final String text;
     private boolean owesDescription;
 
     /// Null unless the run was offered.
@@ -41,8 +41,8 @@ final class OpenPortal {
             Portal portal,
             FormatCodes formats,
             int sizeBytes,
-            boolean isUrgent) {
-        this.isUrgent = isUrgent;
+            String text) {
+        this.text = text;
         this.name = name;
         this.statement = statement;
         this.portal = portal;
@@ -56,7 +56,7 @@ final class OpenPortal {
     }
 
     boolean isUrgent() {
-        return isUrgent;
+        return UrgentStatements.includes(text);
     }
 
     /// A run that has begun in the pool may hold files, and its next row may have to wait.
@@ -66,10 +66,14 @@ final class OpenPortal {
                 || (state == State.NEW && answer == null);
     }
 
-    boolean describesAtOnce(boolean executeFollows) {
+    boolean describesAtOnce(BooleanSupplier unnamedExecuteFollows) {
         return statement.knowsColumns()
                 || (statement.isShort()
-                        && (!statement.returnsRows() || (executeFollows && state == State.NEW)));
+                        && (!statement.returnsRows() || startsNext(unnamedExecuteFollows)));
+    }
+
+    private boolean startsNext(BooleanSupplier unnamedExecuteFollows) {
+        return state == State.NEW && name.isEmpty() && unnamedExecuteFollows.getAsBoolean();
     }
 
     /// Returns whether [#execute] may run on the loop, and makes the offer on which that depends.
@@ -92,9 +96,9 @@ final class OpenPortal {
 
     /// If an Execute follows, the description waits for the first row. Reading that row also shows
     /// that the schema is current, which would otherwise take a round trip of its own.
-    void describe(boolean executeFollows, MessageWriter out) {
+    void describe(BooleanSupplier unnamedExecuteFollows, MessageWriter out) {
         if (!statement.returnsRows()) out.noData();
-        else if (executeFollows && state == State.NEW) owesDescription = true;
+        else if (startsNext(unnamedExecuteFollows)) owesDescription = true;
         else out.rowDescription(columns(), formats);
     }
 
@@ -105,10 +109,10 @@ final class OpenPortal {
 
     /// Sends at most `maxRows` rows, or all if that is not positive. Returns the command tag once
     /// the statement is complete.
-    Optional<String> execute(
+    @Nullable String execute(
             int maxRows, boolean syncFollows, SqlSession session, MessageWriter out) {
         checkRunnable(session);
-        if (state == State.DONE) return Optional.of(tagFor(0));
+        if (state == State.DONE) return tagFor(0);
         boolean unlimited = isUnlimited(maxRows);
         boolean resumed = state == State.SUSPENDED;
         if (!resumed && answer == null && unlimited && syncFollows) portal.markLastBeforeSync();
@@ -117,8 +121,8 @@ final class OpenPortal {
         long limit = unlimited ? Long.MAX_VALUE : maxRows;
         long sent = sendRows(limit, session.typeContext(), out);
         state = sent == limit ? State.SUSPENDED : State.DONE;
-        if (state == State.SUSPENDED) return Optional.empty();
-        return Optional.of(resumed ? tagFor(sent) : portal.commandTag());
+        if (state == State.SUSPENDED) return null;
+        return resumed ? tagFor(sent) : portal.commandTag();
     }
 
     private long sendRows(long limit, TypeContext context, MessageWriter out) {

@@ -50,14 +50,8 @@ final class Portals {
         return find(name) != null;
     }
 
-    private @Nullable OpenPortal find(String name) {
+    @Nullable OpenPortal find(String name) {
         return name.isEmpty() ? unnamed : named.get(name);
-    }
-
-    OpenPortal get(String name) {
-        OpenPortal portal = find(name);
-        if (portal == null) throw undefined(name);
-        return portal;
     }
 
     static SqlException undefined(String name) {

@@ -31,8 +31,8 @@ final class SimpleQueries {
     }
 
     /// Offers the query to the engine. False if it is not one short statement.
-    boolean offer(MessageBody body, PendingOffer offer) {
-        offered = session.prepareShortUnnamed(text(body), null);
+    boolean offer(String text, PendingOffer offer) {
+        offered = session.prepareShortUnnamed(traced(text), null);
         if (offered == null || !offered.isShort()) return false;
         Portal portal = bind(offered, true);
         offeredPortal = portal;
@@ -46,10 +46,10 @@ final class SimpleQueries {
         offered = null;
     }
 
-    void query(MessageBody body) {
+    void query(String text) {
         PreparedStatement statement = offered;
         if (statement == null) {
-            runAll(text(body));
+            runAll(traced(text));
             return;
         }
         Portal portal = offeredPortal;
@@ -58,9 +58,7 @@ final class SimpleQueries {
         run(statement, portal == null ? bind(statement, true) : portal, true);
     }
 
-    private String text(MessageBody body) {
-        String text = body.text();
-        body.expectEnd();
+    private String traced(String text) {
         TraceComment.find(text).ifPresent(connection::setTrace);
         return text;
     }

@@ -5,9 +5,7 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The prepared statements of a connection. The one with the empty name is replaced by the next;
@@ -19,27 +17,36 @@ final class Statements {
     /// The most characters in all named statements together; beyond it, the error 54000.
     static final int MAX_TOTAL_LENGTH = 16 << 20;
 
+    /// It outlasts a DEALLOCATE, and so has only the `start` that [UrgentStatements] looks at.
+    private record Text(String start, int lengthWithName) {}
+
     private final Map<String, PreparedStatement> named;
-    private final Map<String, Integer> lengths = new LinkedHashMap<>();
-    private final Set<String> urgent = new LinkedHashSet<>();
+    private final Map<String, Text> texts = new LinkedHashMap<>();
     private @Nullable PreparedStatement unnamed;
+    private String unnamedText = "";
 
     Statements(SqlSession session) {
         named = session.preparedStatements();
     }
 
     void add(String name, PreparedStatement statement, String text) {
-        if (name.isEmpty()) unnamed = statement;
-        else addNamed(name, statement, name.length() + text.length());
-        if (UrgentStatements.includes(text)) urgent.add(name);
-        else urgent.remove(name);
+        if (name.isEmpty()) {
+            unnamed = statement;
+            unnamedText = UrgentStatements.startOf(text);
+        } else {
+            addNamed(name, statement, text);
+        }
     }
 
-    boolean isUrgent(String name) {
-        return urgent.contains(name);
+    /// The start of its text; empty unless a Parse has made the statement.
+    String textOf(String name) {
+        if (name.isEmpty()) return unnamedText;
+        Text text = texts.get(name);
+        return text == null ? "" : text.start();
     }
 
-    private void addNamed(String name, PreparedStatement statement, int length) {
+    private void addNamed(String name, PreparedStatement statement, String text) {
+        int length = name.length() + text.length();
         if (named.containsKey(name))
             throw new SqlException(
                     SqlState.DUPLICATE_PREPARED_STATEMENT, describe(name) + " already exists");
@@ -53,16 +60,13 @@ final class Statements {
                                     + " characters in all")
                     .withHint("Close some, or run DEALLOCATE ALL.");
         named.put(name, statement);
-        lengths.put(name, length);
+        texts.put(name, new Text(UrgentStatements.startOf(text), length));
     }
 
     private long totalLength() {
-        if (lengths.size() != named.size()) {
-            lengths.keySet().retainAll(named.keySet());
-            urgent.retainAll(named.keySet());
-        }
+        if (texts.size() != named.size()) texts.keySet().retainAll(named.keySet());
         long total = 0;
-        for (int length : lengths.values()) total += length;
+        for (Text text : texts.values()) total += text.lengthWithName();
         return total;
     }
 
@@ -75,10 +79,13 @@ final class Statements {
     }
 
     void close(String name) {
-        if (name.isEmpty()) unnamed = null;
-        named.remove(name);
-        lengths.remove(name);
-        urgent.remove(name);
+        if (name.isEmpty()) {
+            unnamed = null;
+            unnamedText = "";
+        } else {
+            named.remove(name);
+            texts.remove(name);
+        }
     }
 
     static String describe(String name) {

@@ -18,9 +18,13 @@ final class UrgentStatements {
     private UrgentStatements() {}
 
     static boolean includes(String text) {
-        String start = text.substring(0, Math.min(text.length(), MAX_CHARACTERS));
+        String start = startOf(text);
         return ENDS_TRANSACTION.matcher(start).lookingAt()
                 || ((start.contains("pg_") || start.contains("PG_"))
                         && CONCERNS_SESSIONS.matcher(start).find());
+    }
+
+    static String startOf(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_CHARACTERS));
     }
 }

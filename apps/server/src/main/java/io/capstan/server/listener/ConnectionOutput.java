@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.serving.session.ConnectionEnded;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -134,7 +135,8 @@ final class ConnectionOutput {
         if (queue.isEmpty()) return null;
         int length = (int) Math.min(queuedBytes.get(), PIECE_BYTES);
         ByteBuf piece = channel.alloc().ioBuffer(length);
-        for (int room = length; room > 0; room = length - piece.readableBytes()) {
+        ByteBuffer target = piece.internalNioBuffer(0, length);
+        for (int room = length; room > 0; room = target.remaining()) {
             Bytes next = queue.remove();
             if (next.length() > room) {
                 queue.addFirst(next.slice(room, next.length()));
@@ -143,12 +145,12 @@ final class ConnectionOutput {
             } else {
                 sentOfFirstBytes = 0;
             }
-            piece.writeBytes(next.asBuffer());
+            next.copyTo(target);
         }
         boolean mayBeAwaited = queuedBytes.get() > MAX_QUEUED_BYTES;
         queuedBytes.addAndGet(-length);
         if (mayBeAwaited) notifyAll();
-        return piece;
+        return piece.writerIndex(length);
     }
 
     boolean isWritable() {
