@@ -2,6 +2,8 @@ package io.capstan.sql.relation;
 
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.memory.StatementMemory;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What a running statement needs of its session.
 public interface StatementContext {
@@ -21,4 +23,11 @@ public interface StatementContext {
 
     /// Fails with 42501 unless the session's user has the privilege now.
     void require(Need need);
+
+    /// Requires each of them. The result is a proof, with which a later call for the same needs can
+    /// skip its checks for as long as the rights are the same.
+    default @Nullable Object requireAll(List<Need> needs, @Nullable Object proof) {
+        needs.forEach(this::require);
+        return null;
+    }
 }

@@ -252,6 +252,27 @@ public final class SessionAccess {
         databaseAccess = null;
     }
 
+    /// Requires each, unless `proof` is an earlier result for these needs that still holds.
+    ///
+    /// A proof is the instance of [#rights], which changes with the user, its roles and the
+    /// catalog; for a superuser, its identity. There is none if more has a say: a view's owner, the
+    /// database's owner, or a later catalog.
+    @SuppressWarnings("ReferenceEquality")
+    public @Nullable Object requireAll(List<Need> needs, @Nullable Object proof) {
+        Identity who = identity();
+        Object now = who.isSuperuser() ? who : session.laterCatalog() == null ? rights() : null;
+        if (now != null && now == proof) {
+            if (!who.isSuperuser()) needs.forEach(this::requirePast);
+            return proof;
+        }
+        boolean usesView = false;
+        for (Need need : needs) {
+            require(need);
+            usesView |= need.viewOid() != 0 || need.relation() instanceof View;
+        }
+        return usesView || databaseAccess != null ? null : now;
+    }
+
     public void require(Need need) {
         Identity who = identityIn(need.viewOid());
         if (who.isSuperuser()) {

@@ -157,6 +157,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
+    public @Nullable Object requireAll(List<Need> needs, @Nullable Object proof) {
+        return access.requireAll(needs, proof);
+    }
+
+    @Override
     public void requireExecute(int routineOid) {
         access.requireExecute(routineOid);
     }

@@ -55,6 +55,35 @@ class PrivilegesTest {
                 .hasMessageMatching("permission denied.*|.*row-level security.*");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "revoke readers from bob; set role bob",
+                "revoke select on app.notes from readers; set role bob",
+                "create role eve; grant usage on schema app to eve; set role eve"
+            })
+    void aPlanThatHasRunIsRefusedOnceItsRightsAreOthers(String change) {
+        owner.execute(
+                "create role readers; create role bob in role readers; grant usage on schema app to bob; grant select on app.notes to readers");
+        PreparedStatement query = owner.prepare("select body from app.notes where id = 1");
+        owner.execute(query);
+        owner.execute("set role bob");
+        owner.execute(query);
+        owner.execute("reset role; " + change);
+        assertThatThrownBy(() -> owner.execute(query)).hasMessageContaining("permission denied");
+    }
+
+    @Test
+    void aPlanLosesThePrivilegesOfTheDatabasesOwnerWithTheDatabase() {
+        owner.execute("create table ledger (id int); grant select on ledger to pg_database_owner");
+        owner.execute("alter database capstan owner to ann");
+        PreparedStatement query = ann.prepare("table ledger");
+        ann.execute(query);
+        ann.execute(query);
+        owner.execute("alter database capstan owner to capstan");
+        assertThatThrownBy(() -> ann.execute(query)).hasMessageContaining("permission denied");
+    }
+
     @Test
     void aGrantLeavesOpenWritersAloneAndARevocationDoesNot() {
         ann.execute("begin; insert into app.notes default values");

@@ -32,6 +32,7 @@ public final class BoundStatement {
     private final long planBytes;
     private final CalledFunctions called;
     private final Estimates estimates;
+    private @Nullable Object proofOfNeeds;
 
     BoundStatement(
             List<SqlType> parameterTypes,
@@ -129,12 +130,17 @@ public final class BoundStatement {
     }
 
     public void requirePrivileges(StatementContext context) {
-        for (int oid : namedOids) ((PlanningContext) context).requireUsageFor(oid);
-        for (InlinedFunctions.Permission each : permissions)
-            if (each.wasHeld()) ((PlanningContext) context).requireExecute(each.routineOid());
-        for (Need each : needs) context.require(each);
+        if (!namedOids.isEmpty() || !permissions.isEmpty())
+            requireNamedObjects((PlanningContext) context);
+        if (!needs.isEmpty()) proofOfNeeds = context.requireAll(needs, proofOfNeeds);
         if (!builtIns.isEmpty() && context instanceof PlanningContext session)
             builtIns.forEach(session::requireExecute);
+    }
+
+    private void requireNamedObjects(PlanningContext context) {
+        for (int oid : namedOids) context.requireUsageFor(oid);
+        for (InlinedFunctions.Permission each : permissions)
+            if (each.wasHeld()) context.requireExecute(each.routineOid());
     }
 
     /// An estimate of the memory that its plan takes.
@@ -145,6 +151,7 @@ public final class BoundStatement {
     /// Whether it was bound for other policies of row-level security, or other rights to its
     /// functions.
     public boolean hasOtherRights(PlanningContext context) {
+        if (permissions.isEmpty() && policyKeys.isEmpty()) return false;
         for (InlinedFunctions.Permission each : permissions)
             if (each.hasChanged(context)) return true;
         for (PolicyBinder.Key key : policyKeys)
