@@ -45,7 +45,9 @@ public final class PartitionedKeys {
     }
 
     public static Optional<PartitionFormat> formatOf(String keyspace, Bytes key) {
-        return key.length() < ID_BYTES ? Optional.empty() : formatOf(keyspace, key.intAt(0));
+        return !KeyspaceNames.isDirectory(keyspace) || key.length() < ID_BYTES
+                ? Optional.empty()
+                : formatOf(keyspace, key.intAt(0));
     }
 
     /// That of the keyspace of a directory table. A table without a primary key has no keys within

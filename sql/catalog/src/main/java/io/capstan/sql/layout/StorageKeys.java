@@ -99,7 +99,7 @@ public final class StorageKeys {
 
     /// One of the keys that make up a table lock. Is only locked, never written.
     public static Bytes tableLock(int oid, int number) {
-        return internal('k').concat(new WireWriter().i32(oid).u8(number).take());
+        return new WireWriter(2 * (Integer.BYTES + 1)).i32(0).u8('k').i32(oid).u8(number).take();
     }
 
     /// Is only locked, by who gives an object this name.
@@ -112,6 +112,6 @@ public final class StorageKeys {
     }
 
     private static Bytes internal(char kind) {
-        return new WireWriter().i32(0).u8(kind).take();
+        return new WireWriter(PREFIX_BYTES + 1).i32(0).u8(kind).take();
     }
 }

@@ -5,6 +5,7 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.List;
@@ -17,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// other place, and leaves the **predecessor** where it is, so that open writers can still commit.
 /// Every other change, and every fence, removes the predecessor. The place follows from the
 /// definition: it is the second if an odd number of indexes is `READY`.
-public record TableVersionRow(
-        int tableOid, String keyspace, long version, boolean isInSecondPlace) {
+public final class TableVersionRow {
 
     private static final Bytes SECOND_PLACE = Bytes.wrap(new byte[] {1});
     private static final int MODE_OFFSET = Long.BYTES + Integer.BYTES + Long.BYTES;
@@ -30,6 +30,22 @@ public record TableVersionRow(
                     TableLockMode.SHARE_ROW_EXCLUSIVE,
                     TableLockMode.EXCLUSIVE);
 
+    private final int tableOid;
+    private final String keyspace;
+    private final long version;
+    private final boolean isInSecondPlace;
+
+    // Encoded at their first use. Threads that race for them get equal values.
+    private @Nullable Bytes key;
+    private @Nullable Bytes encodedVersion;
+
+    private TableVersionRow(int tableOid, String keyspace, long version, boolean isInSecondPlace) {
+        this.tableOid = tableOid;
+        this.keyspace = keyspace;
+        this.version = version;
+        this.isInSecondPlace = isInSecondPlace;
+    }
+
     public static TableVersionRow of(TableDefinition table) {
         boolean isOdd = false;
         for (IndexDefinition index : table.allIndexes())
@@ -40,9 +56,20 @@ public record TableVersionRow(
 
     /// Without transactions there is no commit to check, and key-value tables have no definition.
     public static boolean existsFor(TableDefinition table) {
-        return table.storage().keyspace().transactional()
-                && !table.storage().isKeyValueTable()
-                && !table.storage().isTemporary();
+        TableStorage storage = table.storage();
+        return storage.hasSnapshots() && !storage.isKeyValueTable();
+    }
+
+    public int tableOid() {
+        return tableOid;
+    }
+
+    public String keyspace() {
+        return keyspace;
+    }
+
+    public long version() {
+        return version;
     }
 
     /// Also true for the predecessor: the rows are the same, and the commit decides.
@@ -74,7 +101,12 @@ public record TableVersionRow(
     }
 
     public void expect(KvTransaction transaction) {
-        transaction.expect(keyspace, key(), Bytes.ofLong(version));
+        Bytes value = encodedVersion;
+        if (value == null) {
+            value = Bytes.ofLong(version);
+            encodedVersion = value;
+        }
+        transaction.expect(keyspace, key(), value);
     }
 
     /// Writes the version, which also removes a fence.
@@ -122,7 +154,25 @@ public record TableVersionRow(
     }
 
     public Bytes key() {
+        Bytes known = key;
+        if (known != null) return known;
         Bytes first = StorageKeys.tableVersion(tableOid);
-        return isInSecondPlace ? first.concat(SECOND_PLACE) : first;
+        known = isInSecondPlace ? first.concat(SECOND_PLACE) : first;
+        key = known;
+        return known;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TableVersionRow row
+                && tableOid == row.tableOid
+                && version == row.version
+                && isInSecondPlace == row.isInSecondPlace
+                && keyspace.equals(row.keyspace);
+    }
+
+    @Override
+    public int hashCode() {
+        return tableOid;
     }
 }

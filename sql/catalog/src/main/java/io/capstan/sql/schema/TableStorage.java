@@ -6,17 +6,26 @@ import io.capstan.sql.store.Keyspace;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Where the rows of a table are.
-///
-/// @param id the prefix of their keys; 0 for a key-value table, whose keys and values are the
-///   columns themselves
-/// @param options those of `WITH (...)`, as `name=value`
-public record TableStorage(Keyspace keyspace, int id, List<String> options) {
+/// Where the rows of a table are. Every statement asks for their kind, so that is decided once.
+public final class TableStorage {
     private static final Keyspace TEMPORARY = new Keyspace("temporary tables", true, true, true);
 
-    public TableStorage {
-        options = List.copyOf(options);
+    private final Keyspace keyspace;
+    private final int id;
+    private final List<String> options;
+    private final boolean isTemporary;
+    private final boolean hasSnapshots;
+    private final boolean isRegional;
+
+    public TableStorage(Keyspace keyspace, int id, List<String> options) {
+        this.keyspace = keyspace;
+        this.id = id;
+        this.options = List.copyOf(options);
+        isTemporary = keyspace.equals(TEMPORARY);
+        hasSnapshots = keyspace.transactional() && !isTemporary;
+        isRegional = keyspace.transactional() && hasOwnPlace();
     }
 
     /// The rows of a temporary table are in the memory of its session.
@@ -24,8 +33,28 @@ public record TableStorage(Keyspace keyspace, int id, List<String> options) {
         return new TableStorage(TEMPORARY, id, List.of());
     }
 
+    public Keyspace keyspace() {
+        return keyspace;
+    }
+
+    /// The prefix of their keys; 0 for a key-value table, whose keys and values are the columns
+    /// themselves.
+    public int id() {
+        return id;
+    }
+
+    /// Those of `WITH (...)`, as `name=value`.
+    public List<String> options() {
+        return options;
+    }
+
     public boolean isTemporary() {
-        return keyspace.equals(TEMPORARY);
+        return isTemporary;
+    }
+
+    /// Whether the transactions of the store read and write the rows.
+    public boolean hasSnapshots() {
+        return hasSnapshots;
     }
 
     public boolean isKeyValueTable() {
@@ -37,14 +66,19 @@ public record TableStorage(Keyspace keyspace, int id, List<String> options) {
         return options.stream()
                 .map(option -> option.split("=", 2))
                 .anyMatch(parts ->
-                        DirectoryOptions.namesDirectory(
-                                Collections.singletonMap(parts[0], parts[1])));
+                        parts.length == 2
+                                && DirectoryOptions.namesDirectory(
+                                        Collections.singletonMap(parts[0], parts[1])));
     }
 
     /// Whether the table has transactions and a place of its own, which may be far from the
     /// catalog.
     public boolean isRegional() {
-        if (options.isEmpty() || !keyspace.transactional()) return false;
+        return isRegional;
+    }
+
+    private boolean hasOwnPlace() {
+        if (options.isEmpty()) return false;
         for (String option : options)
             if (option.startsWith(Placement.PLACES)
                     || option.startsWith(Placement.LEADER_PREFERENCE)) return true;
@@ -76,5 +110,23 @@ public record TableStorage(Keyspace keyspace, int id, List<String> options) {
         changed.removeIf(option -> isPlacementOption(option.split("=", 2)[0]));
         placement.options().forEach((name, value) -> changed.add(name + "=" + value));
         return new TableStorage(keyspace, id, changed);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TableStorage storage
+                && id == storage.id
+                && keyspace.equals(storage.keyspace)
+                && options.equals(storage.options);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * keyspace.name().hashCode() + id;
+    }
+
+    @Override
+    public String toString() {
+        return "storage " + id + " in " + keyspace + " with " + options;
     }
 }

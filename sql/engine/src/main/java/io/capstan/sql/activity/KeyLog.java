@@ -2,6 +2,7 @@ package io.capstan.sql.activity;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.activity.SessionReport.Wait;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StorageKeys;
@@ -24,6 +25,12 @@ final class KeyLog {
     private static final long FNV_PRIME = 0x100000001b3L;
 
     record Entry(String keyspace, Bytes key, boolean exclusive) {
+        /// What a session waits for when it asks for this lock.
+        Wait waitFor() {
+            boolean isRow = key.length() < StorageKeys.PREFIX_BYTES || key.intAt(0) != 0;
+            return isRow ? Wait.ROW_LOCK : LockTarget.of(target()).waitFor();
+        }
+
         Bytes target() {
             if (!KeyspaceNames.belongsToSql(keyspace) || key.length() < StorageKeys.PREFIX_BYTES)
                 return Bytes.EMPTY;

@@ -27,7 +27,7 @@ final class TrackedTransaction implements KvTransaction {
     private final SessionActivity session;
     private final KeyLog held = new KeyLog();
     private final KeyLog written = new KeyLog();
-    private volatile KeyLog expected = new KeyLog();
+    private final KeyLog expected = new KeyLog();
     private boolean listed;
     private @Nullable TrackedLocks locks;
 
@@ -47,8 +47,8 @@ final class TrackedTransaction implements KvTransaction {
     public List<@Nullable Bytes> lockAll(String keyspace, List<Bytes> keys, LockMode mode) {
         if (keys.isEmpty()) return store.lockAll(keyspace, keys, mode);
         List<Bytes> asked = List.copyOf(keys);
-        Bytes target = new KeyLog.Entry(keyspace, asked.getFirst(), false).target();
-        session.beginWait(LockTarget.of(target).waitFor(), () -> awaited(keyspace, asked, mode));
+        Wait wait = new KeyLog.Entry(keyspace, asked.getFirst(), false).waitFor();
+        session.beginWait(wait, () -> awaited(keyspace, asked, mode));
         try {
             List<@Nullable Bytes> values = store.lockAll(keyspace, keys, mode);
             for (Bytes key : asked) granted(keyspace, key, mode);
@@ -176,12 +176,12 @@ final class TrackedTransaction implements KvTransaction {
     /// A call that is only suspended goes on waiting.
     private void endWait() {
         session.endWait();
-        expected = new KeyLog();
+        expected.restore(null);
     }
 
     /// A read settles the expectations, so the commit no longer needs their rows.
     private <T extends @Nullable Object> T read(Supplier<T> read) {
-        expected = new KeyLog();
+        expected.restore(null);
         return read.get();
     }
 
@@ -192,7 +192,7 @@ final class TrackedTransaction implements KvTransaction {
 
     @Override
     public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
-        expected = new KeyLog();
+        expected.restore(null);
         return store.getAll(keyspace, keys);
     }
 

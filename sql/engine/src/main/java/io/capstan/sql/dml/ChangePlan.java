@@ -93,8 +93,8 @@ final class ChangePlan implements DmlPlan {
             Execution execution,
             RowChanges changes,
             AffectedRows affected) {
-        List<RowChange> wanted = new ArrayList<>();
-        List<@Nullable Object[]> inputs = new ArrayList<>();
+        List<RowChange> wanted = new ArrayList<>(batch.size());
+        List<@Nullable Object[]> inputs = new ArrayList<>(batch.size());
         changes.lookUp(batch);
         long bytes = 0;
         for (@Nullable Object[] input : batch) {
@@ -127,8 +127,11 @@ final class ChangePlan implements DmlPlan {
         for (int i = 0; i < done.size(); i++) {
             RowChange change = done.get(i);
             if (change == null) continue;
-            @Nullable Object[] result = inputs.get(i).clone();
-            System.arraycopy(change.result(), 0, result, 0, destination.width());
+            @Nullable Object[] result = inputs.get(i);
+            if (returning != null) {
+                result = result.clone();
+                System.arraycopy(change.result(), 0, result, 0, destination.width());
+            }
             affected.add(result);
         }
     }

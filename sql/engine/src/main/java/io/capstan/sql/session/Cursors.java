@@ -136,6 +136,7 @@ final class Cursors {
 
     /// The size of the computed rows that wait in declared cursors.
     long declaredBytes() {
+        if (declared.isEmpty()) return 0;
         long bytes = 0;
         for (Declared open : declared.values()) bytes += open.cursor().bufferedBytes();
         return bytes;
@@ -148,6 +149,7 @@ final class Cursors {
 
     /// The transaction updates or deletes this row.
     void rowChanged(StoredTable table, RowChange change) {
+        if (declared.isEmpty() && detached.isEmpty()) return;
         @Nullable Object[] row = Objects.requireNonNull(change.before());
         for (Declared open : declared.values())
             open.cursor().rowChanged(table, change, lastSavepoint);

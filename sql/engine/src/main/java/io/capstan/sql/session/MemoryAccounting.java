@@ -11,12 +11,12 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ final class MemoryAccounting {
     private final Cursors cursors;
     private final VariantMemory variants;
     private final PendingNotifications notifications;
-    private final Set<StatementPortal> portals = new LinkedHashSet<>();
+    private final List<StatementPortal> portals = new ArrayList<>();
     private final SequencedMap<String, PreparedStatement> named = new LinkedHashMap<>();
     private final Map<PreparedStatement, Long> namedSizes = new LinkedHashMap<>();
     private long namedBytes;
@@ -183,6 +183,11 @@ final class MemoryAccounting {
         portals.add(portal);
     }
 
+    void ended(StatementPortal portal) {
+        portals.remove(portal);
+        recount();
+    }
+
     /// The running statement computes these rows while they are read.
     void computes(StatementResult rows) {
         result = rows;
@@ -212,11 +217,10 @@ final class MemoryAccounting {
             memory.endStatement();
         }
         countNamed();
-        portals.removeIf(StatementPortal::hasEnded);
         cursorBytes = cursors.declaredBytes();
         long bytes = textBytes + namedBytes + unnamedBytes + cursorBytes + sharedPlanBytes;
         bytes += notifications.sizeBytes() + variants.totalBytes();
-        for (StatementPortal portal : portals) bytes += portal.heldBytes();
+        for (int i = 0; i < portals.size(); i++) bytes += portals.get(i).heldBytes();
         memory.recount(bytes);
     }
 

@@ -49,8 +49,10 @@ final class RowPlan implements Plan {
     private final Body body;
     private final BoundStatement bound;
     private final boolean isReplayable;
+    private final boolean onlyReads;
     private @Nullable List<Integer> readOids;
     private @Nullable List<TableDefinition> tables;
+    private @Nullable TableDefinition directTable;
     private @Nullable PlanVariants variants;
     private final Optional<List<ResultColumn>> columns;
 
@@ -68,6 +70,7 @@ final class RowPlan implements Plan {
         bound = binder.finish();
         bound.modifications().postponeUnread(body instanceof Writing(DmlPlan main) ? main : null);
         isReplayable = isReplayable(body, bound);
+        onlyReads = body instanceof Reading && !bound.modifies() && !bound.locksRows();
     }
 
     /// For a query that is bound already.
@@ -77,6 +80,7 @@ final class RowPlan implements Plan {
         columns = describe(plan.columns());
         bound = binder.finish();
         isReplayable = isReplayable(body, bound);
+        onlyReads = body instanceof Reading && !bound.modifies() && !bound.locksRows();
     }
 
     private static Optional<List<ResultColumn>> describe(List<OutputColumn> outputs) {
@@ -120,7 +124,7 @@ final class RowPlan implements Plan {
     }
 
     boolean onlyReads() {
-        return body instanceof Reading && !bound.modifies() && !bound.locksRows();
+        return onlyReads;
     }
 
     /// The table, if this is an INSERT that reads nothing and calls no routine, and whose rows
@@ -183,6 +187,11 @@ final class RowPlan implements Plan {
 
     /// The table, if this query reads nothing else and suits a [DirectRun].
     @Nullable TableDefinition directTable() {
+        if (directTable == null) directTable = findDirectTable();
+        return directTable;
+    }
+
+    private @Nullable TableDefinition findDirectTable() {
         if (!isReplayable
                 || !onlyReads()
                 || bound.isVolatile()
@@ -314,21 +323,20 @@ final class RowPlan implements Plan {
     }
 
     private Execution start(@Nullable Object[] parameters, boolean othersMayWrite) {
-        if (!onlyReads() && !bound.writesOnlyTemporaryTables())
+        if (!onlyReads() && context.settings().isReadOnly() && !bound.writesOnlyTemporaryTables())
             context.requireReadWrite(
                     body instanceof Writing(DmlPlan plan)
                             ? plan.command()
                             : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
+        SqlTransaction transaction = context.transaction();
         if (onlyReads() && usesRelations() && !context.routines().isRunning())
-            context.transaction()
-                    .levels()
-                    .chooseRoute(tables(), !callsRoutines() && !bound.isVolatile());
-        if (!onlyReads()) context.transaction().levels().beginWrite(tables(), callsRoutines());
-        context.transaction().local().announce(callsRoutines());
-        for (TableDefinition table : tables()) context.transaction().announce(table);
+            transaction.levels().chooseRoute(tables(), !callsRoutines() && !bound.isVolatile());
+        if (!onlyReads()) transaction.levels().beginWrite(tables(), callsRoutines());
+        transaction.local().announce(callsRoutines());
+        for (TableDefinition table : tables()) transaction.announce(table);
         if (context.database().temporary().hasLostAny()) requireNoLostObject();
         if (readOids == null) readOids = TableContext.onlyRead(bound.needs());
-        context.transaction().readTables().lock(readOids);
+        transaction.readTables().lock(readOids);
         if (bound.locksRows() && context.state().isInBlock()) requireLockableTables();
         if (!onlyReads()) context.allowStaging();
         if (othersMayWrite) {
@@ -340,7 +348,7 @@ final class RowPlan implements Plan {
         if (bound.locksRows()
                 && bound.modifications()
                         .searchAwaitedRows(body instanceof Writing(DmlPlan main) ? main : null))
-            context.transaction().nested().readPastOwnLocks(context.view());
+            transaction.nested().readPastOwnLocks(context.view());
         return bound.start(context, parameters);
     }
 
@@ -457,7 +465,7 @@ final class RowPlan implements Plan {
         context.transaction().verifier().verifyWrittenTables(affected.count() > 0);
         String command = plan.command().equals("INSERT") ? "INSERT 0" : plan.command();
         StatementResult result =
-                StatementResult.of(command + " " + affected.count(), affected.returned());
+                StatementResult.changed(command, affected.count(), affected.returned());
         if (columns.isPresent()) context.state().cursors().setRunning(result);
         return result;
     }

@@ -57,10 +57,6 @@ final class StatementPortal implements Portal {
         return parameterBytes + (result == null ? 0 : result.bufferedBytes());
     }
 
-    boolean hasEnded() {
-        return ended;
-    }
-
     @Override
     public void markLastBeforeSync() {
         lastBeforeSync = true;
@@ -191,6 +187,6 @@ final class StatementPortal implements Portal {
         parameters = new Object[0];
         directRun = null;
         shortRun = null;
-        context.accounting().recount();
+        context.accounting().ended(this);
     }
 }

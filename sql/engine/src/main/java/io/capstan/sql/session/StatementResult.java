@@ -30,7 +30,7 @@ final class StatementResult {
     /// The only limit where the alternative is a request to another region.
     private static final long MAX_REGIONAL_BYTES_AHEAD = 4 << 20;
 
-    private final Deque<@Nullable Object[]> buffered = new ArrayDeque<>();
+    private final Deque<@Nullable Object[]> buffered = new ArrayDeque<>(1);
     private final String tag;
     private final boolean tagCountsRows;
     private @Nullable RowCursor source;
@@ -61,6 +61,14 @@ final class StatementResult {
     static StatementResult of(String tag, List<@Nullable Object[]> rows) {
         var result = new StatementResult(tag, false, null);
         rows.forEach(result::buffer);
+        return result;
+    }
+
+    /// For a statement that has changed so many rows.
+    static StatementResult changed(String command, long count, List<@Nullable Object[]> returned) {
+        var result = new StatementResult(command, true, null);
+        result.rowCount = count;
+        returned.forEach(result::buffer);
         return result;
     }
 

@@ -2,7 +2,6 @@ package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
-import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.StorageKeys;
@@ -27,11 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// absent. So adding or dropping a column rewrites no row.
 final class ColumnRowFormat implements RowFormat {
     private static final int FORMAT = ValueEncoding.ROW_FORMAT;
+    private static final int USUAL_COLUMN_BYTES = 10;
 
     private final TableDefinition table;
     private final @Nullable KeyFormat primaryKey;
     private final Bytes prefix;
     private final int[] positionByNumber;
+    private final int[] numbers;
+    private final SqlType[] types;
     private final @Nullable Object[] missingValues;
 
     ColumnRowFormat(TableDefinition table) {
@@ -41,9 +43,11 @@ final class ColumnRowFormat implements RowFormat {
         this.positionByNumber = new int[table.lastColumnNumber() + 1];
         this.missingValues = new Object[table.columns().size() + (primaryKey == null ? 2 : 1)];
 
+        this.numbers = table.columns().stream().mapToInt(TableColumn::number).toArray();
+        this.types = table.columns().stream().map(TableColumn::type).toArray(SqlType[]::new);
         Arrays.fill(positionByNumber, -1);
         for (int i = 0; i < table.columns().size(); i++) {
-            positionByNumber[table.columns().get(i).number()] = i;
+            positionByNumber[numbers[i]] = i;
             missingValues[i] = table.columns().get(i).missingValue();
         }
     }
@@ -57,7 +61,9 @@ final class ColumnRowFormat implements RowFormat {
 
     @Override
     public Bytes value(@Nullable Object[] row) {
-        var out = new WireWriter();
+        int expectedBytes = USUAL_COLUMN_BYTES * (row.length + 1);
+        for (Object value : row) if (value instanceof String text) expectedBytes += text.length();
+        var out = new WireWriter(expectedBytes);
         writeValue(row, out);
         return out.take();
     }
@@ -65,37 +71,31 @@ final class ColumnRowFormat implements RowFormat {
     @Override
     public void writeValue(@Nullable Object[] row, WireWriter out) {
         out.u8(FORMAT);
-        for (int i = 0; i < table.columns().size(); i++) {
-            TableColumn column = table.columns().get(i);
-            ValueEncoding.write(out.varint(column.number()), column.type(), row[i]);
-        }
-        if (row.length > table.columns().size() && row[table.columns().size()] != null)
+        int version = types.length;
+        for (int i = 0; i < version; i++)
+            ValueEncoding.write(out.varint(numbers[i]), types[i], row[i]);
+        if (row.length > version && row[version] != null)
             ValueEncoding.write(
-                    out.varint(Column.STORED_VERSION_NUMBER),
-                    SqlType.XID,
-                    row[table.columns().size()]);
+                    out.varint(Column.STORED_VERSION_NUMBER), SqlType.XID, row[version]);
     }
 
     @Override
     public @Nullable Object[] decode(Bytes key, Bytes value, BitSet columns) {
-        var in = new WireReader(value);
-        int format = in.u8();
+        var in = new ColumnCursor(value);
+        int format = in.format();
         if (format != FORMAT)
             throw new MalformedDataException(
                     "a row of table " + table.name() + " has the unknown format " + format);
         @Nullable Object[] row = missingValues.clone();
         int lastWanted = columns.length() - 1;
         int position = -1;
-        while (position < lastWanted && in.remaining() > 0) {
-            int number = in.varintAsInt();
+        int version = types.length;
+        while (position < lastWanted && in.next()) {
+            int number = in.number();
             position = number < positionByNumber.length ? positionByNumber[number] : -1;
-            if (position >= 0 && columns.get(position))
-                row[position] = ValueEncoding.read(in, table.columns().get(position).type());
-            else if (number == Column.STORED_VERSION_NUMBER)
-                row[table.columns().size()] = ValueEncoding.read(in, SqlType.XID);
-            else ValueEncoding.skip(in);
+            if (position >= 0 && columns.get(position)) row[position] = in.value(types[position]);
+            else if (number == Column.STORED_VERSION_NUMBER) row[version] = in.value(SqlType.XID);
         }
-        int version = table.columns().size();
         if (row[version] == null && columns.get(version))
             row[version] = RowVersions.ofContent(value);
         if (primaryKey == null) row[row.length - 1] = key.slice(prefix.length(), key.length());
@@ -126,10 +126,10 @@ final class ColumnRowFormat implements RowFormat {
     /// An earlier row lacks only the last columns, and has no number that was not given out yet.
     @Override
     public boolean isOfLaterDefinition(Bytes value) {
-        var in = new WireReader(ChunkedValue.restOf(value));
-        if (in.u8() != FORMAT) return false;
-        for (int nextPosition = 0; in.remaining() > 0; ValueEncoding.skip(in)) {
-            int number = in.varintAsInt();
+        var in = new ColumnCursor(ChunkedValue.restOf(value));
+        if (in.format() != FORMAT) return false;
+        for (int nextPosition = 0; in.next(); ) {
+            int number = in.number();
             if (number >= positionByNumber.length) return number != Column.STORED_VERSION_NUMBER;
             if (positionByNumber[number] >= 0 && positionByNumber[number] != nextPosition++)
                 return true;

@@ -62,6 +62,7 @@ public final class StoredTable
     private final TableDefinition definition;
     private final RowFormat format;
     private final List<Column> columns = new ArrayList<>();
+    private final List<Column> shownColumns = Collections.unmodifiableList(columns);
     private final List<Index> indexes = new ArrayList<>();
     private final List<ComputedIndex> computedIndexes = new ArrayList<>();
     private final List<InvertedIndex> invertedIndexes = new ArrayList<>();
@@ -270,7 +271,7 @@ public final class StoredTable
 
     @Override
     public List<Column> columns() {
-        return Collections.unmodifiableList(columns);
+        return shownColumns;
     }
 
     @Override
@@ -425,6 +426,14 @@ public final class StoredTable
         @Nullable Object[] values = new Object[keyPositions.length];
         for (int i = 0; i < values.length; i++) values[i] = row[keyPositions[i]];
         return format.key(values);
+    }
+
+    /// Whether the rows have the very same objects in their keys, as after an UPDATE of other
+    /// columns.
+    @SuppressWarnings("ReferenceEquality")
+    public boolean sharesKey(@Nullable Object[] row, @Nullable Object[] other) {
+        for (int position : keyPositions) if (row[position] != other[position]) return false;
+        return true;
     }
 
     /// For a table with a primary key.

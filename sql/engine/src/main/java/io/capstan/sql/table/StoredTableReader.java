@@ -198,13 +198,16 @@ record StoredTableReader(
 
     /// Charges for the rows as they arrive.
     private List<@Nullable Bytes> fetch(List<Bytes> keys) {
-        List<@Nullable Bytes> values = new ArrayList<>();
+        List<@Nullable Bytes> values = new ArrayList<>(0);
         long bytes = 0;
         while (values.size() < keys.size()) {
             int end = Math.min(keys.size(), values.size() + fetchSize.rows());
-            List<@Nullable Bytes> part = store.getAll(keys.subList(values.size(), end));
+            boolean isAll = values.isEmpty() && end == keys.size();
+            List<@Nullable Bytes> part =
+                    store.getAll(isAll ? keys : keys.subList(values.size(), end));
             bytes += fetchSize.measure(part);
             memory.chargePeak(bytes);
+            if (isAll) return part;
             values.addAll(part);
         }
         return values;
@@ -354,6 +357,7 @@ record StoredTableReader(
     }
 
     private List<Bytes> encode(List<Object[]> primaryKeys) {
+        if (primaryKeys.size() == 1) return List.of(table.format().key(primaryKeys.getFirst()));
         List<Bytes> keys = new ArrayList<>(primaryKeys.size());
         for (Object[] key : primaryKeys) keys.add(table.format().key(key));
         return keys;
@@ -372,8 +376,10 @@ record StoredTableReader(
     /// Answers null for keys that no row can have, which the store would refuse.
     private static List<@Nullable Bytes> readPossible(
             List<Bytes> keys, Function<List<Bytes>, List<@Nullable Bytes>> read) {
-        List<Bytes> possible = new ArrayList<>(keys);
-        if (!possible.removeIf(StoredTableReader::isImpossible)) return read.apply(keys);
+        boolean anyImpossible = false;
+        for (int i = 0; i < keys.size(); i++) anyImpossible |= isImpossible(keys.get(i));
+        if (!anyImpossible) return read.apply(keys);
+        List<Bytes> possible = keys.stream().filter(key -> !isImpossible(key)).toList();
         Iterator<@Nullable Bytes> found = read.apply(possible).iterator();
         List<@Nullable Bytes> values = new ArrayList<>();
         for (Bytes key : keys) values.add(isImpossible(key) ? null : found.next());

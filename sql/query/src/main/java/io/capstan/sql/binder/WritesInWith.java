@@ -58,12 +58,14 @@ public final class WritesInWith {
     }
 
     void runEarly(Execution execution) {
+        if (isEmpty()) return;
         bySlot.forEach((slot, write) -> {
             if (!lateSlots.contains(slot)) execution.set(slot, new HeldRows(write.run(execution)));
         });
     }
 
     public void runLate(Execution execution) {
+        if (isEmpty()) return;
         for (int slot : lateSlots) {
             var _ = Objects.requireNonNull(bySlot.get(slot)).run(execution);
         }

@@ -45,12 +45,16 @@ public final class Identifiers {
 
     /// Lowers only the letters A to Z, as PostgreSQL does in UTF-8.
     public static String fold(String word) {
-        char[] letters = word.toCharArray();
-        for (int i = 0; i < letters.length; i++) {
-            if (letters[i] >= 'A' && letters[i] <= 'Z') {
-                letters[i] = Character.toLowerCase(letters[i]);
+        char[] letters = null;
+        for (int i = 0; i < word.length(); i++) {
+            char c = word.charAt(i);
+            if (c <= 'Z' && c >= 'A') {
+                if (letters == null) {
+                    letters = word.toCharArray();
+                }
+                letters[i] = Character.toLowerCase(c);
             }
         }
-        return new String(letters);
+        return letters == null ? word : new String(letters);
     }
 }

@@ -133,7 +133,7 @@ final class Lexer {
             source.skip(2);
             return unicodeLiteral();
         }
-        skipWord();
+        source.skipWord();
         return word(truncate(Identifiers.fold(source.since(start))));
     }
 
@@ -151,7 +151,7 @@ final class Lexer {
         int literalEnd = source.index();
         skipBlanksAndComments();
         int wordStart = source.index();
-        skipWord();
+        source.skipWord();
         if (!Identifiers.fold(source.since(wordStart)).equals("uescape")) {
             source.moveTo(literalEnd);
             return "\\";
@@ -250,16 +250,8 @@ final class Lexer {
 
     private void refuseLetters(String after) {
         if (SourceText.isLetter(source.peek(0))) {
-            skipWord();
+            source.skipWord();
             throw source.error("trailing junk after " + after, start);
-        }
-    }
-
-    private void skipWord() {
-        for (char c = source.peek(0);
-                SourceText.isLetter(c) || SourceText.isDigit(c) || c == '$';
-                c = source.peek(0)) {
-            source.skip(1);
         }
     }
 

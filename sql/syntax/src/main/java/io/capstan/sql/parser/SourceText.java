@@ -68,6 +68,15 @@ final class SourceText {
         }
     }
 
+    void skipWord() {
+        int end = index;
+        for (; end < text.length(); end++) {
+            char c = text.charAt(end);
+            if (!isLetter(c) && !isDigit(c) && c != '$') break;
+        }
+        index = end;
+    }
+
     String since(int start) {
         return text.substring(start, index);
     }

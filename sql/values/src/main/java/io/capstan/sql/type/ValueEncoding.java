@@ -66,7 +66,9 @@ public final class ValueEncoding {
     public static Object decode(SqlType type, Bytes bytes, int from, int until) {
         Representation representation = type.representation();
         if (representation == Representation.LONG) return decodeLong(bytes, from, until);
-        if (representation == Representation.DECIMAL && until - from <= 1 + Long.BYTES) {
+        if (representation == Representation.DECIMAL
+                && from < until
+                && until - from <= 1 + Long.BYTES) {
             int header = bytes.at(from);
             if (header > NOT_FINITE)
                 return BigDecimal.valueOf(decodeLong(bytes, from + 1, until), header - 1);

@@ -1,6 +1,7 @@
 package io.capstan.sql.session.setting;
 
 import io.capstan.core.consistency.LevelChoice;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.wire.TcpTimeouts;
 import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.type.TextStyle;
@@ -10,6 +11,7 @@ import io.capstan.sql.type.time.TimeZones;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ public record ParsedSettings(
         List<String> searchPath,
         @Nullable LevelChoice level,
         PushdownMode pushdown,
+        Optional<CommitProtocol> commitProtocol,
         long statementMemoryBytes,
         int stagingRows,
         int chunkThresholdBytes,
@@ -52,6 +55,7 @@ public record ParsedSettings(
                 schemas(values.apply(Setting.SEARCH_PATH), user),
                 SettingType.level(values.apply(Setting.CONSISTENCY)).orElse(null),
                 PushdownMode.valueOf(values.apply(Setting.PUSHDOWN).toUpperCase(Locale.ROOT)),
+                CommitProtocol.named(values.apply(Setting.COMMIT)),
                 (long)
                                 Amount.STATEMENT_MEMORY.parse(
                                         Setting.STATEMENT_MEMORY,

@@ -199,7 +199,7 @@ public final class Settings {
 
     /// Empty if the store chooses.
     public Optional<CommitProtocol> commitProtocol() {
-        return CommitProtocol.named(get(Setting.COMMIT));
+        return parsed().commitProtocol();
     }
 
     /// Sends the notice unless `client_min_messages` hides it.

@@ -70,6 +70,7 @@ public final class Database {
     private final TemporaryObjects temporary = new TemporaryObjects();
     private final ReadSession reads = new ReadSession();
     final ReadableKeyspaces readable;
+    final VersionedTables versioned = new VersionedTables();
     private BooleanSupplier isReplaced = () -> false;
     private SqlCatalog lastCached = SqlCatalog.INITIAL;
     private long publishedVersion = -1;

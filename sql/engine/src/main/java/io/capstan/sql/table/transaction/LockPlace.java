@@ -3,6 +3,7 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The shards that have the keys of a table lock, each named by what its keys begin with.
@@ -20,8 +21,9 @@ record LockPlace(String keyspace, List<Bytes> prefixes) {
     }
 
     List<Bytes> keys(int oid, int number) {
-        return prefixes.stream()
-                .map(prefix -> prefix.concat(StorageKeys.tableLock(oid, number)))
-                .toList();
+        Bytes key = StorageKeys.tableLock(oid, number);
+        List<Bytes> keys = new ArrayList<>(prefixes.size());
+        for (Bytes prefix : prefixes) keys.add(prefix.isEmpty() ? key : prefix.concat(key));
+        return keys;
     }
 }

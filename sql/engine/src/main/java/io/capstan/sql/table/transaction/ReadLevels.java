@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 ///    can write.
 public final class ReadLevels {
     private static final LevelChoice STRONGEST = LevelChoice.of(Consistency.LINEARIZABLE);
+    private static final ReadSession.Receipt FRESH =
+            new ReadSession.Receipt(Consistency.LINEARIZABLE, Optional.of(Duration.ZERO));
     private static final Bytes LAST_KEY = Bytes.wrap(new byte[] {-1});
 
     final PartitionedTransaction store;
@@ -116,7 +118,7 @@ public final class ReadLevels {
     }
 
     private static boolean hasSnapshots(TableDefinition table) {
-        return table.storage().keyspace().transactional() && !table.storage().isTemporary();
+        return table.storage().hasSnapshots();
     }
 
     private static String keyspaceOf(TableDefinition table) {
@@ -275,16 +277,19 @@ public final class ReadLevels {
     /// For a table with transactions.
     RowStore rows(TableDefinition table) {
         if (readsAtReplicas(table)) return Objects.requireNonNull(attempt).rows(table, of(table));
+        database.reads().answered(receiptFor(table));
+        return new TransactionalRows(transaction, table);
+    }
+
+    private ReadSession.Receipt receiptFor(TableDefinition table) {
+        if (isolation == Isolation.READ_COMMITTED && !hasPastSnapshot && weakTables.isEmpty())
+            return FRESH;
         Consistency level =
                 hasPastSnapshot || weakTables.contains(table)
                         ? of(table).first()
                         : Consistency.LINEARIZABLE;
-        database.reads()
-                .answered(
-                        new ReadSession.Receipt(
-                                transaction.readsThePast() ? Consistency.EVENTUAL : level,
-                                snapshotAge()));
-        return new TransactionalRows(transaction, table);
+        return new ReadSession.Receipt(
+                transaction.readsThePast() ? Consistency.EVENTUAL : level, snapshotAge());
     }
 
     private Optional<Duration> snapshotAge() {

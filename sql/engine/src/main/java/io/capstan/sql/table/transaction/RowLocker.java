@@ -67,7 +67,7 @@ public final class RowLocker {
 
     <T extends @Nullable Object> T lock(TableDefinition table, Function<KvTransaction, T> lock) {
         T result =
-                checks.isTrusted(TableVersionRow.of(table), transaction.schema().committed())
+                checks.isTrusted(table, transaction.schema().committed())
                         ? lock.apply(store)
                         : transaction.verifier().read(table, lock);
         dependencies.noteRowLock();

@@ -118,7 +118,9 @@ final class SchemaChecks {
     /// Those of them that no read has verified yet.
     List<TableVersionRow> unverified() {
         if (verified.containsAll(written)) return List.of();
-        return written.stream().filter(row -> !verified.contains(row)).toList();
+        List<TableVersionRow> rest = new ArrayList<>(written);
+        rest.removeAll(verified);
+        return rest;
     }
 
     void addWritten(TableVersionRow row) {
@@ -165,8 +167,8 @@ final class SchemaChecks {
     }
 
     /// Whether rows of this table can be locked without a check.
-    boolean isTrusted(TableVersionRow table, SqlCatalog catalog) {
-        return written.contains(table)
+    boolean isTrusted(TableDefinition table, SqlCatalog catalog) {
+        return written.contains(database.versioned.rowOf(table))
                 && verified.containsAll(written)
                 && (isRecent()
                         || (hasNestedStatements
@@ -180,7 +182,7 @@ final class SchemaChecks {
 
     /// Whether these rows are locked, and their table [is trusted][#isTrusted].
     boolean trustsRows(TableDefinition table, List<Bytes> keys, SqlCatalog catalog) {
-        return lockedKeys.containsAll(keys) && isTrusted(TableVersionRow.of(table), catalog);
+        return lockedKeys.containsAll(keys) && isTrusted(table, catalog);
     }
 
     boolean isRecent() {
@@ -240,8 +242,10 @@ final class SchemaChecks {
         if (!inBlock || !mayGuess) return;
         trustedUntilMicros = database.unixMicros() + TRUST_MICROS;
         guessed = new ArrayList<>(database.recentlyWritten());
-        guessed.removeIf(
-                row -> written.contains(row) || isLocked(row) || !row.isCurrentIn(catalog));
+        guessed.removeIf(row ->
+                written.contains(row)
+                        || isLocked(row)
+                        || !database.versioned.isCurrent(row, catalog));
         guessed.forEach(row -> row.expect(store));
     }
 

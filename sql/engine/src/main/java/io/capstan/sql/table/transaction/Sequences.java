@@ -186,6 +186,7 @@ public final class Sequences {
     }
 
     private void returnBlocks() {
+        if (blockSizeInStatement.isEmpty()) return;
         blockSizeInStatement.forEach((oid, size) -> {
             Block unused = reserved.get(oid);
             if (unused == null

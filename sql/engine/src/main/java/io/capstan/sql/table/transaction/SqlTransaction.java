@@ -40,7 +40,7 @@ public final class SqlTransaction {
     private final ReadLevels levels;
     private final LocalChecks local;
     private final StatementReads reads;
-    private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
+    private @Nullable Map<Keyspace, QuorumRows> quorumRows;
     private final QuorumWrites quorumWrites;
     private final TransactionCatalog schema;
     private final SkippedLocks skipped = new SkippedLocks();
@@ -259,7 +259,7 @@ public final class SqlTransaction {
         verifier.beginStatement();
         checks.beginStatement();
         local.beginStatement();
-        quorumRows.clear();
+        quorumRows = null;
         pending.endStatement();
         store.beginStatement();
         allowRestart(true);
@@ -302,12 +302,10 @@ public final class SqlTransaction {
     /// Notes that the statement reads or writes the table's rows. If the transaction has changed
     /// the table, that keeps its writers out, and may move the snapshot.
     public void useRows(TableDefinition table) {
-        Keyspace keyspace = table.storage().keyspace();
-        if (!schema.hasUsed(table)
-                && keyspace.transactional()
-                && !table.storage().isTemporary()
-                && !KeyspaceNames.belongsToSql(keyspace.name()))
-            database.readable.add(keyspace.name());
+        if (!schema.hasUsed(table) && table.storage().hasSnapshots()) {
+            String keyspace = table.storage().keyspace().name();
+            if (!KeyspaceNames.belongsToSql(keyspace)) database.readable.add(keyspace);
+        }
         announce(table);
         schema.useRows(table);
     }
@@ -335,6 +333,7 @@ public final class SqlTransaction {
             throw SqlException.unsupported("AS OF SYSTEM TIME for a table without transactions");
         verifier.verifyCatalogAtAnyReplica();
         if (keyspace.hasCells()) return availableWrites().rows(table);
+        if (quorumRows == null) quorumRows = new LinkedHashMap<>();
         return quorumRows.computeIfAbsent(
                 keyspace, _ -> new QuorumRows(this, table, level(), inBlock));
     }

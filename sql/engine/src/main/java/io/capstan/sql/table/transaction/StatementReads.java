@@ -67,7 +67,7 @@ final class StatementReads {
         while (values.size() < keys.size() && position < answers.size())
             values.add(repeat(keyspace, keys.get(values.size()), lock));
         if (values.size() == keys.size()) return values;
-        List<Bytes> rest = keys.subList(values.size(), keys.size());
+        List<Bytes> rest = values.isEmpty() ? keys : keys.subList(values.size(), keys.size());
         if (answers.size() + rest.size() > MAX_KEYS) limit.requireThread();
         List<@Nullable Bytes> found = store.apply(rest);
         for (int i = 0; i < rest.size(); i++)

@@ -20,9 +20,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +57,7 @@ public final class StatementView {
     /// earlier values. Null if the statement calls none. One that `earlier` lacks is forgotten.
     private @Nullable Map<Integer, Long> unreadBytes;
 
-    private final Set<Integer> usedTableOids = new TreeSet<>();
+    private final OidSet usedTableOids = new OidSet();
     private @Nullable OverwrittenBytes overwritten;
 
     /// For an outermost statement.

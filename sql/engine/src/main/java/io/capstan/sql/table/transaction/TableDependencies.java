@@ -11,10 +11,8 @@ import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.IntFunction;
 
 /// The table locks that a transaction needs for the tables whose rows it writes or locks.
@@ -27,7 +25,7 @@ final class TableDependencies {
     private final Database database;
     private final SchemaChecks checks;
     private final TableLocks tableLocks;
-    private final Set<Integer> writtenTableOids = new LinkedHashSet<>();
+    private final OidSet writtenTableOids = new OidSet();
     private boolean holdsRowLocks;
     private boolean changesSchema;
     private boolean hasPassedFences;
@@ -50,18 +48,19 @@ final class TableDependencies {
         return holdsRowLocks;
     }
 
-    /// `table` is the committed definition.
-    void add(TableDefinition table) {
-        checks.addWritten(TableVersionRow.of(table));
-        if (changesSchema || tableLocks.mode(table.oid()) != null) lock(table);
+    void add(VersionedTables.Table table) {
+        checks.addWritten(table.row());
+        if (changesSchema || tableLocks.mode(table.row().tableOid()) != null)
+            lock(table.definition());
     }
 
     /// Makes schema changes and LOCK TABLE wait for the transaction. Returns whether it had to wait
     /// for one of them first.
-    boolean protect(TableDefinition table, Bytes key, KvTransaction store) {
+    boolean protect(VersionedTables.Table versioned, Bytes key, KvTransaction store) {
+        TableDefinition table = versioned.definition();
         if (tableLocks.mode(table.oid()) != null) return false;
         KvLocks.Sharing sharing = tableLocks.share(table, key, neededMode(table.oid()), store);
-        if (sharing != KvLocks.Sharing.HELD_THROUGHOUT) checks.distrust(TableVersionRow.of(table));
+        if (sharing != KvLocks.Sharing.HELD_THROUGHOUT) checks.distrust(versioned.row());
         if (sharing != KvLocks.Sharing.REFUSED) return false;
         lockTable(table, neededMode(table.oid()));
         return true;

@@ -103,7 +103,7 @@ public final class TableLocks {
 
     /// The mode that combines all that was taken on the relation; null if there is no lock.
     @Nullable TableLockMode mode(int oid) {
-        return held.get(oid);
+        return held.isEmpty() ? null : held.get(oid);
     }
 
     Set<Integer> lockedOids() {

@@ -11,6 +11,7 @@ import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Protects the tables that a transaction writes or locks against schema changes. Its commit always
 /// depends on their versions. If it cannot be repeated, it also takes table locks.
@@ -56,18 +57,17 @@ public final class TableProtection {
 
     /// The same for row locks, which conflict with fewer table locks.
     public void dependOnLocks(TableDefinition table) {
-        if (TableVersionRow.existsFor(table)) transaction.levels().requireSnapshot();
+        boolean isVersioned = TableVersionRow.existsFor(table);
+        if (isVersioned) transaction.levels().requireSnapshot();
         transaction.local().use(table);
-        if (table.storage().keyspace().transactional() && !table.storage().isTemporary())
-            transaction.quorumWrites().noteTransactionalWrite();
+        if (table.storage().hasSnapshots()) transaction.quorumWrites().noteTransactionalWrite();
         if (transaction.readsThePast())
             throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
-        if (!TableVersionRow.existsFor(table)
-                || !(schema.committed().entry(table.oid()).orElse(null)
-                        instanceof TableDefinition stored)
-                || !TableVersionRow.existsFor(stored)) return;
+        VersionedTables.Table stored = isVersioned ? committed(table) : null;
+        if (stored == null) return;
         schema.dependOn(stored);
-        if (!tableLocks.areInPartitions(stored)) protect(stored, Bytes.EMPTY);
+        if (protectsTables && !tableLocks.areInPartitions(stored.definition()))
+            protect(stored, Bytes.EMPTY);
     }
 
     /// The transaction is about to lock or write this key. A directory table is protected only now,
@@ -75,12 +75,16 @@ public final class TableProtection {
     void dependOnKey(TableDefinition table, Bytes key) {
         if (!tableLocks.areInPartitions(table)) return;
         transaction.local().visit(table, key);
-        if (schema.committed().entry(table.oid()).orElse(null) instanceof TableDefinition stored
-                && TableVersionRow.existsFor(stored)) protect(stored, key);
+        VersionedTables.Table stored = committed(table);
+        if (protectsTables && stored != null) protect(stored, key);
     }
 
-    private void protect(TableDefinition stored, Bytes key) {
-        if (protectsTables && dependencies.protect(stored, key, store)) seeWhatHolderCommitted();
+    private VersionedTables.@Nullable Table committed(TableDefinition table) {
+        return transaction.database().versioned.find(schema.committed(), table.oid());
+    }
+
+    private void protect(VersionedTables.Table stored, Bytes key) {
+        if (dependencies.protect(stored, key, store)) seeWhatHolderCommitted();
     }
 
     /// After a wait for a table lock: starts the statement again, if that gives it a newer

@@ -13,11 +13,9 @@ import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +31,7 @@ public final class TransactionCatalog {
     private final SchemaChecks checks;
     private final TableLocks tableLocks;
     private final TableDependencies dependencies;
-    private final Set<Integer> usedTableOids = new LinkedHashSet<>();
+    private final OidSet usedTableOids = new OidSet();
     private final CatalogLock catalogLock;
     private SqlCatalog committed;
     private @Nullable SqlCatalog edited;
@@ -303,8 +301,9 @@ public final class TransactionCatalog {
         return null;
     }
 
-    void dependOn(TableDefinition stored) {
-        boolean mayWaitForChange = catalogLock.isShared() && tableLocks.mode(stored.oid()) == null;
+    void dependOn(VersionedTables.Table stored) {
+        boolean mayWaitForChange =
+                catalogLock.isShared() && tableLocks.mode(stored.row().tableOid()) == null;
         dependencies.add(stored);
         if (mayWaitForChange) requireNoConflictingChange();
     }

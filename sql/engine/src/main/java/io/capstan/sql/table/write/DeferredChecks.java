@@ -5,6 +5,7 @@ import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.WriteOperation;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,7 +43,7 @@ public final class DeferredChecks {
     private NumberRanges over = NumberRanges.NONE;
 
     /// Savepoints share it, so a change replaces it.
-    private Map<Integer, Boolean> modes = new TreeMap<>();
+    private Map<Integer, Boolean> modes = Collections.emptyMap();
 
     /// Keeps the check for later if its constraint is deferred, and tells whether it did.
     boolean defer(KeyCheck check, WriteContext context) {
@@ -105,7 +106,7 @@ public final class DeferredChecks {
     }
 
     public boolean isEmpty() {
-        return firstPending() == count() && triggers.isEmpty();
+        return (all == null || firstPending() == count()) && triggers.isEmpty();
     }
 
     private boolean anyPending(Predicate<KeyCheck.Kind> wanted) {

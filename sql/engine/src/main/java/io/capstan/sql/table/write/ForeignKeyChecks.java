@@ -26,7 +26,7 @@ final class ForeignKeyChecks {
     private static final int MAX_RECENT = 65_536;
 
     private final WriteContext context;
-    private final Set<CheckId> recent = new LinkedHashSet<>();
+    private @Nullable Set<CheckId> recent;
     private @Nullable KeyList<ActionKind> actions;
     private @Nullable KeyList<KeyCheck.Kind> checks;
     private int nextAction;
@@ -46,6 +46,7 @@ final class ForeignKeyChecks {
 
     void rowChanged(WritableTable table, RowChange change) {
         if (change.before() != null) context.rowChanged(table.stored(), change);
+        if (!table.linksRows) return;
         boolean enforces =
                 (!table.enforcedChildren().isEmpty() || !table.enforcedParents().isEmpty())
                         && !context.isReplica();
@@ -110,7 +111,7 @@ final class ForeignKeyChecks {
     void verify() {
         KeyList<KeyCheck.Kind> all = checks;
         checks = null;
-        recent.clear();
+        recent = null;
         if (all != null)
             KeyCheck.verifyAll(
                     all,
@@ -132,7 +133,7 @@ final class ForeignKeyChecks {
         if (all == null) return;
         int from = verifiedUntil;
         verifiedUntil = all.size();
-        recent.clear();
+        recent = null;
         KeyCheck.verifyAll(
                 all,
                 from,
@@ -219,7 +220,7 @@ final class ForeignKeyChecks {
     private void add(TableLink link, KeyCheck.Cause cause, @Nullable Object[] key) {
         context.transaction().protection().dependOnLocks(link.parent());
         context.transaction().protection().dependOnLocks(link.child());
-        if (recent.size() == MAX_RECENT) recent.clear();
+        if (recent == null || recent.size() == MAX_RECENT) recent = new LinkedHashSet<>();
         if (!recent.add(new CheckId(link.key().oid(), cause, link.parentEntry(key)))) return;
         if (checks == null) checks = new KeyList<>(context.memory(), context.memoryLimitBytes());
         new KeyCheck(link, cause, key).addTo(checks);

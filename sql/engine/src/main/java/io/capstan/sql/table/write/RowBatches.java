@@ -17,7 +17,7 @@ public final class RowBatches {
     private final RowCursor source;
     private final TypeContext interrupts;
     private final int maxRows;
-    private List<@Nullable Object[]> batch = new ArrayList<>();
+    private List<@Nullable Object[]> batch = List.of();
     private boolean exhausted;
     private long rowCount;
 
@@ -84,7 +84,7 @@ public final class RowBatches {
     }
 
     private void readBatch() {
-        batch = new ArrayList<>();
+        batch = new ArrayList<>(exhausted ? 0 : 1);
         read(batch::add);
     }
 

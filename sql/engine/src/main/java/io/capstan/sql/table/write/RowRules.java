@@ -75,17 +75,13 @@ public final class RowRules {
 
     /// BEFORE triggers see no values in generated columns.
     void clearGenerated(@Nullable Object[] row) {
-        for (int i = 0; i < columns.size(); i++)
-            if (columns.get(i).defaultValue() instanceof ColumnDefault.Generated) row[i] = null;
+        for (int position : table.generated) row[position] = null;
     }
 
     void generate(@Nullable Object[] row) {
         encoder().setVersion(row);
         for (int set : sets) sortMembers(row, table.definition().position(set));
-        for (int i = 0; i < columns.size(); i++) {
-            if (columns.get(i).defaultValue() instanceof ColumnDefault.Generated)
-                row[i] = evaluateDefault(i, row);
-        }
+        for (int position : table.generated) row[position] = evaluateDefault(position, row);
     }
 
     /// RETURNING and the rest of the transaction see a set as it is stored.
@@ -134,12 +130,12 @@ public final class RowRules {
     }
 
     public void validate(@Nullable Object[] row) {
-        for (int i = 0; i < columns.size(); i++) {
+        for (int i : table.checkedForNull) {
+            if (row[i] != null) continue;
             // No cast has seen a NULL that COPY or SET NULL has put there.
-            if (row[i] == null && columns.get(i).type().isDomain())
+            if (columns.get(i).type().isDomain())
                 context.functions().checkDomain(columns.get(i).type(), null);
-            if (row[i] == null && columns.get(i).notNull())
-                throw violations().nullValue(columns.get(i), row);
+            if (columns.get(i).notNull()) throw violations().nullValue(columns.get(i), row);
         }
         for (WritableTable.Check check : table.checks()) {
             if (violates(check, row)) throw violations().failedCheck(check.definition(), row);
@@ -170,6 +166,11 @@ public final class RowRules {
                             ? key
                             : table.stored().wholeKeyOf(row),
                     table.definition().primaryKey().orElseThrow());
+        return keyed(row, key);
+    }
+
+    /// For a row whose key is known and valid.
+    KeyedRow keyed(@Nullable Object[] row, Bytes key) {
         if (table.indexes().isEmpty()) return new KeyedRow(row, key, List.of());
         List<BoundIndex.Entry> entries = new ArrayList<>();
         for (BoundIndex index : table.indexes()) {

@@ -14,8 +14,12 @@ import org.jspecify.annotations.Nullable;
 /// Everything that one statement writes, including its WITH clauses and referential actions.
 public final class StatementWrites {
     private final WriteContext context;
-    private final Map<Integer, TableWriter> writers = new LinkedHashMap<>();
-    private final Map<Integer, TableWriter> trees = new LinkedHashMap<>();
+    private final Map<Integer, TableWriter> writers = LinkedHashMap.newLinkedHashMap(1);
+    private @Nullable Map<Integer, TableWriter> trees;
+
+    /// The one of them that was asked for last.
+    private @Nullable TableWriter latest;
+
     private final List<TableLoad> loads = new ArrayList<>();
     private final ForeignKeyChecks foreignKeys;
     private @Nullable StatementTriggers triggers;
@@ -28,9 +32,15 @@ public final class StatementWrites {
     }
 
     public TableWriter writer(WritableTable table) {
-        if (table.stored().hasDescendants())
-            return trees.computeIfAbsent(table.definition().oid(), _ -> open(table));
-        return writers.computeIfAbsent(table.definition().oid(), _ -> open(table));
+        if (latest == null || !latest.isFor(table))
+            latest = writersLike(table).computeIfAbsent(table.definition().oid(), _ -> open(table));
+        return latest;
+    }
+
+    private Map<Integer, TableWriter> writersLike(WritableTable table) {
+        if (!table.stored().hasDescendants()) return writers;
+        if (trees == null) trees = new LinkedHashMap<>();
+        return trees;
     }
 
     /// Takes batches of complete rows. With `large`, the caller promises that the statement does
@@ -71,7 +81,7 @@ public final class StatementWrites {
                     "writing a non-transactional table and another table in one statement");
         context.view().uses(definition);
         context.transaction().protection().dependOn(definition);
-        var buffer = new WriteBuffer(context, definition, definition.storageIds());
+        var buffer = new WriteBuffer(context, definition, table.storageIds);
         if (table.stored().hasDescendants())
             return new TreeWriter(table, buffer, foreignKeys, context);
         return new TableWriter(table, new RowRules(table, context), buffer, foreignKeys, context);
@@ -127,6 +137,7 @@ public final class StatementWrites {
         loads.clear();
         writers.values().forEach(TableWriter::flush);
         writers.clear();
-        trees.clear();
+        trees = null;
+        latest = null;
     }
 }

@@ -18,9 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Inserts, updates and deletes the rows of one table for one statement.
 public sealed class TableWriter permits TreeWriter {
-    private record KeyedChange(@Nullable KeyedRow before, @Nullable KeyedRow after) {
-        boolean keepsKey() {
-            return before != null && after != null && before.key().equals(after.key());
+    private record KeyedChange(
+            @Nullable KeyedRow before, @Nullable KeyedRow after, boolean keepsKey) {
+        KeyedChange(@Nullable KeyedRow before, @Nullable KeyedRow after) {
+            this(
+                    before,
+                    after,
+                    before != null && after != null && before.key().equals(after.key()));
         }
     }
 
@@ -45,13 +49,17 @@ public sealed class TableWriter permits TreeWriter {
         this.foreignKeys = foreignKeys;
     }
 
+    boolean isFor(WritableTable other) {
+        return table.equals(other);
+    }
+
     public RowRules rules() {
         return rules;
     }
 
     /// Whether this statement has already written the row with this row's key.
     public boolean hasWritten(@Nullable Object[] row) {
-        return buffer.isWritten(stored.keyOf(row));
+        return buffer.hasWrites() && buffer.isWritten(stored.keyOf(row));
     }
 
     /// Saves [#hasWritten] a round trip for each of these rows.
@@ -96,18 +104,13 @@ public sealed class TableWriter permits TreeWriter {
     /// Like [#apply], but leaves the foreign keys to the caller.
     void store(List<RowChange> changes) {
         List<KeyedChange> keyed = new ArrayList<>(changes.size());
-        List<Bytes> uniqueKeys = new ArrayList<>();
+        boolean changesKeys = !table.indexes().isEmpty();
         for (RowChange change : changes) {
-            keyed.add(new KeyedChange(keyed(change.before()), keyed(change.after())));
-            addKeysToLock(keyed.getLast(), uniqueKeys);
+            keyed.add(keyed(change));
+            changesKeys |= !keyed.getLast().keepsKey();
         }
         boolean hasChunks = context.transaction().hasMetChunks(table.definition());
-        if (hasChunks)
-            for (KeyedChange change : keyed)
-                if (change.before() != null) uniqueKeys.add(change.before().key());
-        buffer.lockForRemoval(vacatedKeys(keyed));
-        buffer.lock(uniqueKeys);
-        buffer.announceRemoval(freedKeys(keyed));
+        if (changesKeys || hasChunks) lockKeys(keyed, hasChunks);
         int addedRows = 0;
         for (KeyedChange change : keyed) {
             if (change.before() != null)
@@ -124,6 +127,17 @@ public sealed class TableWriter permits TreeWriter {
             if (change.before() != null && change.movedAs() != null)
                 buffer.recordMove(stored.keyOf(change.before()));
         context.statistics().rowsChanged(table.definition(), changes.size(), addedRows);
+    }
+
+    private void lockKeys(List<KeyedChange> changes, boolean hasChunks) {
+        List<Bytes> keys = new ArrayList<>();
+        for (KeyedChange change : changes) {
+            addKeysToLock(change, keys);
+            if (hasChunks && change.before() != null) keys.add(change.before().key());
+        }
+        buffer.lockForRemoval(vacatedKeys(changes));
+        buffer.lock(keys);
+        buffer.announceRemoval(freedKeys(changes));
     }
 
     /// Those under the row's key now. Only the stored row still has those of dropped columns.
@@ -271,8 +285,13 @@ public sealed class TableWriter permits TreeWriter {
         buffer.flush();
     }
 
-    private @Nullable KeyedRow keyed(@Nullable Object @Nullable [] row) {
-        return row == null ? null : rules.keyed(row);
+    private KeyedChange keyed(RowChange change) {
+        KeyedRow before = change.before() == null ? null : rules.keyed(change.before());
+        @Nullable Object[] after = change.after();
+        if (after == null) return new KeyedChange(before, null);
+        return before != null && stored.sharesKey(before.values(), after)
+                ? new KeyedChange(before, rules.keyed(after, before.key()), true)
+                : new KeyedChange(before, rules.keyed(after));
     }
 
     private void addKeysToLock(KeyedChange change, List<Bytes> keys) {
@@ -289,12 +308,12 @@ public sealed class TableWriter permits TreeWriter {
     }
 
     private void remove(KeyedRow row, @Nullable KeyedRow successor) {
-        buffer.write(row.key(), null);
-        if ((successor == null || !successor.key().equals(row.key()))
-                && !stored.hasRowId()
-                && stored.hasRowVersions())
-            context.transaction().replacements().noteRemoval(row.key());
-        if (successor != null && !successor.key().equals(row.key())) buffer.recordMove(row.key());
+        if (successor == null || !successor.key().equals(row.key())) {
+            buffer.write(row.key(), null);
+            if (!stored.hasRowId() && stored.hasRowVersions())
+                context.transaction().replacements().noteRemoval(row.key());
+            if (successor != null) buffer.recordMove(row.key());
+        }
         for (BoundIndex.Entry entry : row.entriesNotIn(successor))
             if (isOwn(entry)) buffer.write(entry.key(), null);
     }
@@ -306,7 +325,8 @@ public sealed class TableWriter permits TreeWriter {
 
     private void addValidated(
             KeyedRow row, @Nullable KeyedRow predecessor, List<ChunkedValue> earlier) {
-        if (!stored.hasRowId() && buffer.current(row.key()) != null)
+        boolean takesKey = predecessor == null || !predecessor.key().equals(row.key());
+        if (takesKey && !stored.hasRowId() && buffer.current(row.key()) != null)
             throw duplicate(table.definition().primaryKey().orElseThrow(), row, predecessor);
         Bytes value = rules.encoder().encode(row, earlier);
         buffer.write(

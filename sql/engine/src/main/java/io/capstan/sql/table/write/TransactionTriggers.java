@@ -62,7 +62,7 @@ public final class TransactionTriggers {
     }
 
     boolean isEmpty() {
-        return firstPending() == count();
+        return events == null || firstPending() == count();
     }
 
     boolean anyPending(Predicate<TriggerDefinition> wanted) {

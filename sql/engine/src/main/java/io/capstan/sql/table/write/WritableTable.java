@@ -24,12 +24,16 @@ import io.capstan.sql.table.StoredTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A table with its defaults, checks, indexes and foreign keys bound. Plans share it.
 public final class WritableTable {
     /// A CHECK constraint that can be evaluated.
     record Check(CheckConstraint definition, RowExpression condition) {}
+
+    private static final Object[] NO_PARAMETERS = {};
 
     private final CatalogNamespace names;
     private final StoredTable stored;
@@ -48,6 +52,18 @@ public final class WritableTable {
     private final List<TriggerDefinition.Timing> triggerTimings;
 
     private final BoundStatement expressions;
+
+    final List<Integer> storageIds;
+
+    /// The positions of the generated columns.
+    final int[] generated;
+
+    /// The positions of the columns that may refuse NULL, by themselves or by their domain.
+    final int[] checkedForNull;
+
+    /// Whether a changed row can concern others, through a foreign key or a constraint that is
+    /// checked later.
+    final boolean linksRows;
 
     private @Nullable WritableTable withDescendants;
     private @Nullable PartitionRouting routing;
@@ -115,6 +131,22 @@ public final class WritableTable {
                         .filter(found -> catalog.enforces(table.oid(), found.key()))
                         .map(found -> new TableLink(catalog, found.child(), found.key()).in(table))
                         .toList();
+        linksRows =
+                !(enforcedParents.isEmpty()
+                        && enforcedChildren.isEmpty()
+                        && deferrableKeys.isEmpty()
+                        && exclusions.isEmpty());
+        storageIds = List.copyOf(table.storageIds());
+        generated =
+                positions(
+                        table, column -> column.defaultValue() instanceof ColumnDefault.Generated);
+        checkedForNull = positions(table, column -> column.notNull() || column.type().isDomain());
+    }
+
+    private static int[] positions(TableDefinition table, Predicate<TableColumn> wanted) {
+        return IntStream.range(0, table.columns().size())
+                .filter(i -> wanted.test(table.columns().get(i)))
+                .toArray();
     }
 
     private @Nullable RowExpression bindDefault(RowScope scope, TableColumn column, Column target) {
@@ -176,7 +208,7 @@ public final class WritableTable {
     }
 
     Execution start(WriteContext context) {
-        return expressions.start(context, new Object[0]);
+        return expressions.start(context, NO_PARAMETERS);
     }
 
     @Nullable RowExpression defaultOf(int position) {
@@ -220,10 +252,7 @@ public final class WritableTable {
         return !hasTriggers()
                 && !stored.hasDescendants()
                 && !expressions.callsRoutines()
-                && enforcedParents.isEmpty()
-                && enforcedChildren.isEmpty()
-                && deferrableKeys.isEmpty()
-                && exclusions.isEmpty()
+                && !linksRows
                 && definition().storage().keyspace().transactional();
     }
 

@@ -39,25 +39,30 @@ final class WriteBuffer {
     /// After the first time, and when the node's memory runs short, so many writes are enough.
     private static final int LEAST_STAGED_ROWS = 12_000;
 
+    private static final int USUAL_KEYS = 4;
+
+    /// The keys that this batch has looked for among the staged writes, and those that it has
+    /// found.
+    private static final class StagedKeys {
+        final Set<Bytes> lookedUp = new LinkedHashSet<>();
+        final Map<Bytes, @Nullable Bytes> found = new LinkedHashMap<>();
+    }
+
     private final WriteTarget target;
     private final TableDefinition table;
     private final SqlTransaction transaction;
     private final StatementView view;
     private final @Nullable HiddenWrites hidden;
     private final StatementMemory memory;
-    private final Map<Bytes, @Nullable Bytes> locked = new LinkedHashMap<>();
-    private final Map<Bytes, @Nullable Bytes> written = new LinkedHashMap<>();
+    private final Map<Bytes, @Nullable Bytes> locked = new LinkedHashMap<>(USUAL_KEYS);
+    private final Map<Bytes, @Nullable Bytes> written = new LinkedHashMap<>(USUAL_KEYS);
 
-    /// The keys that this batch has looked for among the staged writes, and those that it has
-    /// found.
-    private final Set<Bytes> lookedUp = new LinkedHashSet<>();
-
-    private final Map<Bytes, @Nullable Bytes> staged = new LinkedHashMap<>();
+    /// Null unless it has staged writes that are still hidden.
+    private @Nullable StagedKeys staged;
 
     /// The keys whose writes the transaction has had before the statement's end.
-    private final Set<Bytes> published = new LinkedHashSet<>();
+    private @Nullable Set<Bytes> published;
 
-    private boolean hasStaged;
     private long writtenBytes;
     private long chargedBytes;
 
@@ -73,6 +78,7 @@ final class WriteBuffer {
     /// Locks, in one round trip, those keys that are not locked yet. They are sorted, so that two
     /// statements with the same keys do not deadlock.
     void lock(Collection<Bytes> keys) {
+        if (keys.isEmpty()) return;
         lookUp(keys);
         var missing = new TreeSet<Bytes>();
         for (Bytes key : keys) {
@@ -86,25 +92,33 @@ final class WriteBuffer {
 
     /// Saves [#isWritten] a round trip for each of these keys.
     void lookUp(Collection<Bytes> keys) {
-        if (!hasStaged) return;
+        if (staged == null) return;
         List<Bytes> unknown = new ArrayList<>();
-        for (Bytes key : keys) if (!written.containsKey(key) && lookedUp.add(key)) unknown.add(key);
-        if (!unknown.isEmpty()) staged.putAll(Objects.requireNonNull(hidden).of(unknown));
+        for (Bytes key : keys)
+            if (!written.containsKey(key) && staged.lookedUp.add(key)) unknown.add(key);
+        if (!unknown.isEmpty()) staged.found.putAll(Objects.requireNonNull(hidden).of(unknown));
     }
 
     boolean hasStaged() {
-        return hasStaged;
+        return staged != null;
+    }
+
+    /// False if no key [#isWritten].
+    boolean hasWrites() {
+        return !written.isEmpty() || staged != null || published != null;
     }
 
     private boolean hasWriteOf(Bytes key) {
-        return written.containsKey(key) || staged.containsKey(key);
+        return written.containsKey(key) || (staged != null && staged.found.containsKey(key));
     }
 
     /// The key's value after the writes so far. Locks the key if necessary.
     @Nullable Bytes current(Bytes key) {
         if (written.containsKey(key)) return written.get(key);
         if (!locked.containsKey(key)) lock(List.of(key));
-        return staged.containsKey(key) ? staged.get(key) : locked.get(key);
+        return staged != null && staged.found.containsKey(key)
+                ? staged.found.get(key)
+                : locked.get(key);
     }
 
     void lockForRemoval(List<Bytes> keys) {
@@ -120,8 +134,8 @@ final class WriteBuffer {
     }
 
     boolean isWritten(Bytes key) {
-        if (hasStaged) lookUp(List.of(key));
-        return hasWriteOf(key) || published.contains(key);
+        if (hasStaged()) lookUp(List.of(key));
+        return hasWriteOf(key) || (published != null && published.contains(key));
     }
 
     /// The change of a row must not overwrite what a function or trigger has done to it meanwhile.
@@ -162,8 +176,7 @@ final class WriteBuffer {
 
     /// No value that was locked or looked up so far is needed any more.
     void endBatch() {
-        lookedUp.clear();
-        staged.clear();
+        if (staged != null) staged = new StagedKeys();
         if (hidden == null || hidden.thresholdRows() == 0) return;
         if (locked.size() > LEAST_STAGED_ROWS) locked.clear();
         if (!isLarge(hidden.thresholdRows())) return;
@@ -173,28 +186,28 @@ final class WriteBuffer {
         }
         view.beforeWrite(table, written.keySet(), transaction);
         if (!hidden.add(written)) return;
-        hasStaged = true;
+        staged = new StagedKeys();
         clear();
     }
 
     private boolean isLarge(int thresholdRows) {
         if (written.size() >= thresholdRows || chargedBytes >= STAGING_BYTES) return true;
         return written.size() >= LEAST_STAGED_ROWS
-                && (hasStaged || 4 * chargedBytes > memory.freeBytes());
+                && (hasStaged() || 4 * chargedBytes > memory.freeBytes());
     }
 
     void publish() {
+        if (published == null) published = new LinkedHashSet<>();
         for (Bytes key : written.keySet())
             if (published.add(key)) memory.adjust((long) ENTRY_BYTES + key.length());
         flush();
-        hasStaged = false;
-        staged.clear();
+        staged = null;
     }
 
     void flush() {
         view.beforeWrite(table, written.keySet(), transaction);
         if (!written.isEmpty()) target.write(written);
-        if (hasStaged) Objects.requireNonNull(hidden).show();
+        if (hasStaged()) Objects.requireNonNull(hidden).show();
         clear();
     }
 
