@@ -48,6 +48,7 @@ public final class Engine {
     private final Environment environment;
     private final long startMicros;
     private final SequenceBlocks blocks;
+    private final StatementTemplates templates;
     private final CatalogCache catalogs = new CatalogCache();
 
     /// The cleaner looks for rows without a garbage record after the node's start, and then at most
@@ -68,6 +69,7 @@ public final class Engine {
     public Engine(Environment environment, SequenceBlocks.Mutex mutex) {
         this.environment = environment;
         this.blocks = new SequenceBlocks(mutex, environment::randomLong);
+        this.templates = new StatementTemplates(mutex);
         this.startMicros = environment.unixMicros();
     }
 
@@ -124,7 +126,7 @@ public final class Engine {
         activity.follow(context.state().tableLocks());
         directory.register(activity);
         context.statistics().counters().add(DatabaseCounters.Counter.SESSIONS, 1);
-        return new EngineSession(context, client, defaults);
+        return new EngineSession(context, client, defaults, templates);
     }
 
     /// Keeps or takes back the changes of roles of a transaction whose session has not. Can be

@@ -38,13 +38,17 @@ final class EngineSession implements SqlSession {
     private final ConnectionDefaults defaults;
     private final SharedPlans sharedPlans;
 
-    EngineSession(SessionContext context, SqlClient client, ConnectionDefaults defaults) {
+    EngineSession(
+            SessionContext context,
+            SqlClient client,
+            ConnectionDefaults defaults,
+            StatementTemplates templates) {
         this.defaults = defaults;
         this.context = context;
         this.client = client;
         this.runner = new StatementRunner(context);
         this.offers = new LoopOffers(context);
-        this.sharedPlans = new SharedPlans(this);
+        this.sharedPlans = new SharedPlans(this, templates);
         context.useRoutines(new SessionRoutines(this));
         context.shown().showPreparedStatements(new NamedStatements(this)::all);
     }
@@ -98,7 +102,7 @@ final class EngineSession implements SqlSession {
                 text,
                 standard -> {
                     List<SqlType> types = typesOf(parameterOids);
-                    StatementShape shape = StatementShape.of(standard);
+                    StatementShape shape = sharedPlans.shapeOf(standard);
                     if (shape == null) return planShort(standard, types);
                     PlannedStatement sharing = sharedPlans.find(shape, types);
                     if (sharing != null) return sharing;

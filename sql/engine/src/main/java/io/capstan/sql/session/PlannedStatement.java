@@ -130,11 +130,23 @@ final class PlannedStatement implements PreparedStatement {
         prepared.enter();
         prepared.context.accounting().dropUnnamed();
         if (declaredTypes == null) return prepared;
-        prepared.parameterTypes =
-                prepared.clientsTypes((RowPlan) prepared.planning(prepared::firstPlan));
+        prepared.parameterTypes = prepared.currentTypes(shared);
         if (prepared.sharing == null) prepared.fromText(text);
         prepared.context.accounting().prepared(shared.syntax, prepared);
         return prepared;
+    }
+
+    /// Each run checks the plan anyway. Only inferred types need a check, and a transaction, before
+    /// that.
+    private List<SqlType> currentTypes(SharedPlan shared) {
+        List<SqlType> types = shared.clientsTypes();
+        if (shared.names.catalog().equals(context.catalog())
+                && (types.equals(parameterTypes)
+                        || context.deadline().startMicros() < shared.typesTrustedUntilMicros))
+            return types;
+        var current = (RowPlan) planning(this::firstPlan);
+        shared.typesTrustedUntilMicros = session.runner().catalogTrustedUntilMicros();
+        return clientsTypes(current);
     }
 
     private List<SqlType> clientsTypes(RowPlan rows) {
@@ -156,9 +168,14 @@ final class PlannedStatement implements PreparedStatement {
                 text.whole().length() <= ShortStatements.MAX_TEXT_LENGTH
                         && ShortStatements.isShort(statement)
                         && parameterTypes().size() <= MAX_SHORT_PARAMETERS
-                        && parameterTypes().stream().noneMatch(PlannedStatement::mayNeedCatalog)
-                        && !printingNeedsCatalog(lastPlan());
+                        && !needsCatalog(parameterTypes(), lastPlan());
         return this;
+    }
+
+    /// Whether reading such parameters or printing the plan's rows may look into the catalog.
+    static boolean needsCatalog(List<SqlType> parameters, Plan plan) {
+        return parameters.stream().anyMatch(PlannedStatement::mayNeedCatalog)
+                || printingNeedsCatalog(plan);
     }
 
     private static boolean printingNeedsCatalog(Plan plan) {

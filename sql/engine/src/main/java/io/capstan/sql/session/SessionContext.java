@@ -147,6 +147,14 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         this.names = new SessionNames(this, values);
     }
 
+    /// The one with which a statement would be planned now.
+    SqlCatalog catalog() {
+        SqlTransaction transaction = state.started();
+        return transaction == null
+                ? database.temporary().over(database.cachedCatalog())
+                : transaction.catalog();
+    }
+
     SessionAccess access() {
         return access;
     }
@@ -473,15 +481,12 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         if (direct != null)
             return names.of(direct.catalog, access.usable(settings.parsed().searchPath()));
         SqlTransaction transaction = state.started();
-        SqlCatalog catalog =
-                transaction == null
-                        ? database.temporary().over(database.cachedCatalog())
-                        : transaction.catalog();
+
         List<String> searchPath =
                 transaction == null
                         ? settings.parsed().searchPath()
                         : access.usable(settings.parsed().searchPath());
-        CatalogNamespace own = names.of(catalog, searchPath);
+        CatalogNamespace own = names.of(catalog(), searchPath);
         if (today.isInRoutine()) own = today.names(own);
         return routines != null && routines.standardBodyOid() != 0
                 ? own.forBody(routines.standardBodyOid())

@@ -25,6 +25,9 @@ final class SharedPlan {
     /// How many of the parameters the client sends.
     private final int ownParameters;
 
+    /// Until then, the types that it has inferred for the client's parameters need no check.
+    long typesTrustedUntilMicros;
+
     private boolean isDropped;
 
     SharedPlan(Statement syntax, RowPlan plan, CatalogNamespace names, int ownParameters) {

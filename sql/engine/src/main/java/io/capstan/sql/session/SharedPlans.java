@@ -4,10 +4,10 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.StatementShape;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.session.setting.ParsedSettings;
 import io.capstan.sql.store.Suspension;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.type.SqlType;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// | `SELECT v FROM t WHERE id = 9 LIMIT 1` | It runs that plan with 9, and is not even parsed. |
 /// | `SELECT v FROM t WHERE id = 9 LIMIT 2` | It is planned as it stands, and replaces the note. |
 ///
+/// The first two steps may have happened in other sessions of the node. The session then plans
+/// their [template][StatementTemplates] at once.
+///
 /// Invariant: the client gets no error from the text of a shared plan. Its own text is planned
 /// instead, so messages and positions refer to that.
 final class SharedPlans {
@@ -37,40 +40,51 @@ final class SharedPlans {
     private static final int MAX_PARAMETERS = 128;
 
     /// `declaredTypes` is null for a statement that must have no parameters.
-    private record Key(String shape, @Nullable List<SqlType> declaredTypes) {}
+    record Key(String shape, @Nullable List<SqlType> declaredTypes) {}
 
-    /// `constants` are those of one statement; others must agree with it in all but the `plain`
-    /// ones.
     private record Note(
-            Map<String, String> settings,
-            List<StatementShape.Constant> constants,
-            BitSet plain,
-            @Nullable SharedPlan plan,
-            long bytes) {
+            Map<String, String> settings, StatementTemplate template, @Nullable SharedPlan plan) {
         boolean isOutdated() {
             return plan != null && plan.isDropped();
+        }
+
+        long sizeBytes() {
+            return template.sizeBytes() + (plan == null ? 0 : plan.sizeBytes());
         }
     }
 
     private final EngineSession session;
     private final SessionContext context;
+    private final StatementTemplates ofNode;
     private final SequencedMap<Key, Note> notes = new LinkedHashMap<>(16, 0.75f, true);
+
+    /// The examples of the notes, by their texts.
+    private final Map<String, StatementShape> examples = new LinkedHashMap<>();
+
     private long bytes;
     private @Nullable SqlCatalog catalog;
 
-    SharedPlans(EngineSession session) {
+    SharedPlans(EngineSession session, StatementTemplates ofNode) {
         this.session = session;
+        this.ofNode = ofNode;
         context = session.context();
+    }
+
+    /// A driver that sends its values as parameters repeats the very text, which needs no lexer
+    /// then.
+    @Nullable StatementShape shapeOf(String text) {
+        StatementShape known = examples.get(text);
+        return known != null ? known : StatementShape.of(text);
     }
 
     /// Null if the statement must be planned as it stands.
     @Nullable PlannedStatement find(StatementShape shape, @Nullable List<SqlType> declaredTypes) {
-        Note note = notes.get(new Key(shape.key(), declaredTypes));
-        if (note == null || note.plan() == null || !fits(note, shape)) return null;
-        List<String> values = new ArrayList<>();
-        for (int i = note.plain().nextSetBit(0); i >= 0; i = note.plain().nextSetBit(i + 1))
-            values.add(shape.constants().get(i).value());
-        Object[] constants = note.plan().read(values, context.functions());
+        var key = new Key(shape.key(), declaredTypes);
+        Note note = notes.get(key);
+        if (note == null || !fits(note, shape)) note = adopt(key, shape);
+        if (note == null || note.plan() == null) return null;
+        Object[] constants =
+                note.plan().read(note.template().plainValuesOf(shape), context.functions());
         return constants == null
                 ? null
                 : PlannedStatement.sharing(
@@ -78,17 +92,45 @@ final class SharedPlans {
     }
 
     private boolean fits(Note note, StatementShape shape) {
-        if (note.isOutdated() || !note.settings().equals(settings())) return false;
-        for (int i = 0; i < note.constants().size(); i++)
-            if (!note.plain().get(i)
-                    && !shape.constants().get(i).value().equals(note.constants().get(i).value()))
-                return false;
-        return true;
+        return !note.isOutdated()
+                && note.settings().equals(settings())
+                && note.template().fits(shape);
     }
 
     /// Any of them may decide what a statement is bound to.
     private Map<String, String> settings() {
         return context.settings().snapshot().effective();
+    }
+
+    /// Goes on from what the node knows. If this throws, a thread plans the client's text.
+    private @Nullable Note adopt(Key key, StatementShape shape) {
+        SqlCatalog current = context.catalog();
+        StatementTemplates.Key nodeKey = nodeKey(key, current);
+        if (nodeKey == null || !mayGrow()) return null;
+        StatementTemplate known = ofNode.find(nodeKey).orElse(null);
+        if (known == null || !known.fits(shape)) return null;
+        forgetUnlessFor(current);
+        var template = new StatementTemplate(shape, known.plain(), known.syntax());
+        Note note =
+                known.syntax() == null ? new Note(settings(), template, null) : plan(key, template);
+        keep(key, note);
+        return note;
+    }
+
+    /// Null for a catalog with temporary objects or uncommitted changes, and for an old one.
+    private StatementTemplates.@Nullable Key nodeKey(Key key, SqlCatalog current) {
+        if (!current.equals(context.database().cachedCatalog())) return null;
+        ParsedSettings settings = context.settings().parsed();
+        return new StatementTemplates.Key(
+                key,
+                context.database().name(),
+                current.version(),
+                settings.user(),
+                settings.searchPath());
+    }
+
+    private boolean mayGrow() {
+        return !PlanVariants.areOff(context.settings()) && context.accounting().hasAmpleRoom();
     }
 
     /// The statement, for which [#find] had no plan, has been planned as it stands.
@@ -100,57 +142,70 @@ final class SharedPlans {
         boolean repeats = earlier != null && fits(earlier, shape);
         if (earlier != null && repeats && earlier.plan() != null) return;
         forget(key);
+        if (!mayGrow()) return;
         BitSet plain =
                 earlier == null || earlier.isOutdated()
                         ? PlainConstants.of(planned.syntax(), shape)
-                        : earlier.plain();
-        if (planned.isShareable()
-                && !PlanVariants.areOff(context.settings())
-                && planned.parameterTypes().size() + plain.cardinality() <= MAX_PARAMETERS
-                && context.accounting().hasAmpleRoom()) {
-            SharedPlan plan = repeats ? plan(shape, plain, declaredTypes) : null;
-            long size =
-                    MemoryAccounting.statementBytes(shape.text().text())
-                            + (plan == null ? 0 : plan.sizeBytes());
-            notes.put(key, new Note(settings(), shape.constants(), plain, plan, size));
-            bytes += size;
+                        : earlier.template().plain();
+        StatementTemplates.Key nodeKey = nodeKey(key, planned.catalog());
+        if (!planned.isShareable()
+                || planned.parameterTypes().size() + plain.cardinality() > MAX_PARAMETERS) {
+            if (nodeKey != null && earlier != null) ofNode.put(nodeKey, null);
+            return;
         }
-        while (notes.size() > MAX_SHAPES || bytes > MAX_BYTES) forget(notes.firstEntry().getKey());
-        context.accounting().countSharedPlans(bytes);
+        var template = new StatementTemplate(shape, plain, null);
+        Note note = repeats ? tryToPlan(key, template) : new Note(settings(), template, null);
+        keep(key, note);
+        if (nodeKey != null)
+            ofNode.put(nodeKey, hasFailed(note.template(), planned) ? null : note.template());
     }
 
-    /// Null if some constants cannot be parameters. They are then removed from `plain`.
-    private @Nullable SharedPlan plan(
-            StatementShape shape, BitSet plain, @Nullable List<SqlType> declaredTypes) {
-        List<SqlType> types = new ArrayList<>(declaredTypes == null ? List.of() : declaredTypes);
-        while (types.size() < shape.lastParameter()) types.add(SqlType.UNKNOWN);
-        int ownParameters = types.size();
-        int[] indexes = plain.stream().toArray();
-        for (int index : indexes) types.add(typeOf(shape.constants().get(index)));
+    /// A plan may fail for a passing reason, which must not keep other sessions from trying.
+    private static boolean hasFailed(StatementTemplate template, PlannedStatement planned) {
+        return template.plain().isEmpty()
+                && !PlainConstants.of(planned.syntax(), template.example()).isEmpty();
+    }
+
+    private Note tryToPlan(Key key, StatementTemplate template) {
         try {
-            Statement syntax =
-                    Parser.parse(shape.withParameters(plain, ownParameters + 1)).getFirst();
-            SharedPlan plan =
-                    PlannedStatement.planToShare(
-                            session, syntax, types, shape.text(), ownParameters);
-            for (int i = 0; i < indexes.length; i++)
-                if (!SharedPlan.canRead(plan.typeOfConstant(i))) plain.clear(indexes[i]);
-            if (plain.cardinality() < indexes.length) return null;
-            if (plan.plan.isShareable()) return plan;
+            return plan(key, template);
         } catch (SqlException | Suspension _) {
             // The constants have decided something.
+            return withOnly(new BitSet(), template);
         }
-        plain.clear();
-        return null;
     }
 
-    private static SqlType typeOf(StatementShape.Constant constant) {
-        return switch (constant.type()) {
-            case INT4 -> SqlType.INT4;
-            case INT8 -> SqlType.INT8;
-            case NUMERIC -> SqlType.NUMERIC;
-            case STRING -> SqlType.UNKNOWN;
-        };
+    /// The note has no plan if some constants cannot be parameters. These are then no longer plain.
+    private Note plan(Key key, StatementTemplate template) {
+        StatementShape shape = template.example();
+        BitSet plain = template.plain();
+        List<SqlType> types = template.parameterTypes(key.declaredTypes());
+        int ownParameters = types.size() - plain.cardinality();
+        Statement syntax =
+                template.syntax() != null
+                        ? template.syntax()
+                        : Parser.parse(shape.withParameters(plain, ownParameters + 1)).getFirst();
+        SharedPlan plan =
+                PlannedStatement.planToShare(session, syntax, types, shape.text(), ownParameters);
+        BitSet readable = template.readableIn(plan);
+        if (!readable.equals(plain)) return withOnly(readable, template);
+        return plan.plan.isShareable()
+                        && !PlannedStatement.needsCatalog(plan.clientsTypes(), plan.plan)
+                ? new Note(settings(), new StatementTemplate(shape, plain, syntax), plan)
+                : withOnly(new BitSet(), template);
+    }
+
+    private Note withOnly(BitSet plain, StatementTemplate template) {
+        return new Note(settings(), new StatementTemplate(template.example(), plain, null), null);
+    }
+
+    private void keep(Key key, Note note) {
+        forget(key);
+        notes.put(key, note);
+        StatementShape example = note.template().example();
+        examples.put(example.text().whole(), example);
+        count(note.sizeBytes());
+        while (notes.size() > MAX_SHAPES || bytes > MAX_BYTES) forget(notes.firstEntry().getKey());
     }
 
     /// An outdated plan would keep its whole catalog in memory.
@@ -161,13 +216,18 @@ final class SharedPlans {
 
     void forgetAll() {
         while (!notes.isEmpty()) forget(notes.firstEntry().getKey());
-        context.accounting().countSharedPlans(bytes);
     }
 
     private void forget(Key key) {
         Note note = notes.remove(key);
         if (note == null) return;
-        bytes -= note.bytes();
+        examples.remove(note.template().example().text().whole());
+        count(-note.sizeBytes());
         if (note.plan() != null) note.plan().drop(context.accounting().variants());
+    }
+
+    private void count(long addedBytes) {
+        bytes += addedBytes;
+        context.accounting().countSharedPlans(bytes);
     }
 }

@@ -61,6 +61,10 @@ final class StatementRunner {
         this.state = context.state();
     }
 
+    long catalogTrustedUntilMicros() {
+        return catalogTrustedUntilMicros;
+    }
+
     void verifyCatalogIfOld() {
         long now = context.deadline().startMicros();
         if (now < catalogTrustedUntilMicros) return;

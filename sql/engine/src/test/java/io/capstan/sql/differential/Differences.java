@@ -36,11 +36,16 @@ public final class Differences {
             throws Exception {
         try (var server = new PostgresServer();
                 var postgres = new PostgresConnection(server.socketFile(), "postgres");
-                var capstan = new PostgresConnection(node, database)) {
+                var capstan = new PostgresConnection(node, database);
+                var secondPostgres = new PostgresConnection(server.socketFile(), "postgres");
+                var secondCapstan = new PostgresConnection(node, database)) {
             var differences = new Differences(postgres, capstan);
             differences.compareGenerated(seed, count);
-            for (String sql : RepeatedStatements.generate(seed, 2 * count))
-                differences.compare(sql);
+            var clients =
+                    List.of(
+                            new RepeatedStatements.Client(postgres, capstan),
+                            new RepeatedStatements.Client(secondPostgres, secondCapstan));
+            new RepeatedStatements(seed, clients, differences.found).compare(3 * count);
             for (String script : scripts) {
                 differences.compare("RESET ALL; DROP SCHEMA public CASCADE; CREATE SCHEMA public");
                 differences.compareScript(Grammar.lines("scripts/" + script + ".sql"));

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// Sends simple queries to PostgreSQL or a node. A JDBC driver would rewrite the statements, and
-/// hide type modifiers and command tags.
+/// Sends statements to PostgreSQL or a node. A JDBC driver would rewrite the statements, and hide
+/// type modifiers and command tags.
 final class PostgresConnection implements Differences.Server, AutoCloseable {
     private static final int PROTOCOL_VERSION = 3 << 16;
 
@@ -37,8 +37,25 @@ final class PostgresConnection implements Differences.Server, AutoCloseable {
 
     @Override
     public Answer run(String sql) throws IOException {
-        Bytes text = Bytes.utf8(sql + "\0");
-        return exchange(new WireWriter().u8('Q').i32(text.length() + 4).raw(text));
+        var request = new WireWriter();
+        add(request, 'Q', sql + "\0");
+        return exchange(request);
+    }
+
+    /// Runs it as the unnamed statement of the extended protocol.
+    Answer runUnnamed(String sql) throws IOException {
+        var request = new WireWriter();
+        add(request, 'P', "\0" + sql + "\0\0\0");
+        add(request, 'B', "\0".repeat(8));
+        add(request, 'D', "P\0");
+        add(request, 'E', "\0".repeat(5));
+        add(request, 'S', "");
+        return exchange(request);
+    }
+
+    private static void add(WireWriter request, char type, String body) {
+        Bytes bytes = Bytes.utf8(body);
+        request.u8(type).i32(bytes.length() + 4).raw(bytes);
     }
 
     @Override

@@ -1,12 +1,13 @@
 package io.capstan.sql.differential;
 
-import java.util.ArrayList;
+import java.io.IOException;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Statements that differ only in their constants, so that a node's session shares their plans.
+/// Statements that differ only in their constants, so that a node's sessions share their plans.
 /// Between them change the role, the search path, the settings and the schema.
 final class RepeatedStatements {
     private static final int REPEATS = 6;
@@ -50,6 +51,7 @@ final class RepeatedStatements {
                     "RESET ROLE",
                     "SET search_path = other, public",
                     "RESET search_path",
+                    "DISCARD PLANS",
                     "SET timezone = 'Asia/Tokyo'",
                     "SET timezone = 'UTC'",
                     "SET DateStyle = 'ISO, DMY'",
@@ -63,30 +65,60 @@ final class RepeatedStatements {
                     "RESET ROLE; REVOKE SELECT ON public.t FROM repeater",
                     "RESET ROLE; GRANT SELECT ON public.t TO repeater");
 
+    /// One session on each server.
+    record Client(PostgresConnection postgres, PostgresConnection capstan) {}
+
     private final Random random;
+    private final List<Client> clients;
+    private final Set<String> found;
+    private int count;
 
-    private RepeatedStatements(long seed) {
+    /// Adds the differences to `found`.
+    RepeatedStatements(long seed, List<Client> clients, Set<String> found) {
         random = new Random(seed);
+        this.clients = clients;
+        this.found = found;
     }
 
-    static List<String> generate(long seed, int count) {
-        var generator = new RepeatedStatements(seed);
-        List<String> statements = new ArrayList<>(START);
-        statements.add(
+    void compare(int statements) throws IOException {
+        Client first = clients.getFirst();
+        for (String sql : START) send(first, sql);
+        send(
+                first,
                 "INSERT INTO t (id, n) VALUES (1, 1); INSERT INTO other.t (id, n) VALUES (1, 2)");
-        while (statements.size() < count) generator.addRun(statements);
-        statements.add("RESET ROLE; RESET ALL; DROP SCHEMA other CASCADE");
-        return statements;
+
+        while (count < statements) compareRun();
+        send(first, "RESET ROLE; RESET ALL; DROP SCHEMA other CASCADE");
     }
 
-    /// One shape, often enough to be shared before and after a change.
-    private void addRun(List<String> statements) {
+    /// One shape, often enough to be shared before and after a change, and then in any session.
+    private void compareRun() throws IOException {
         String shape = oneOf(SHAPES);
-        for (int i = 0; i < REPEATS; i++) statements.add(filled(shape));
+        Client client = oneOf(clients);
+        boolean parses = random.nextBoolean();
+        for (int i = 0; i < REPEATS; i++) sendFilled(client, shape, parses);
         boolean inBlock = random.nextInt(4) == 0;
-        statements.add(inBlock ? "BEGIN" : oneOf(CHANGES));
-        for (int i = 0; i < REPEATS; i++) statements.add(filled(shape));
-        if (inBlock) statements.add("COMMIT");
+        if (inBlock) send(client, "BEGIN");
+        else send(random.nextBoolean() ? client : oneOf(clients), oneOf(CHANGES));
+        for (int i = 0; i < REPEATS; i++) sendFilled(client, shape, parses);
+        if (inBlock) send(client, "COMMIT");
+        for (int i = 0; i < REPEATS; i++) sendFilled(oneOf(clients), shape, parses);
+    }
+
+    private void sendFilled(Client client, String shape, boolean parses) throws IOException {
+        String sql = filled(shape);
+        if (parses) note(sql, client.postgres().runUnnamed(sql), client.capstan().runUnnamed(sql));
+        else send(client, sql);
+    }
+
+    private void send(Client client, String sql) throws IOException {
+        note(sql, client.postgres().run(sql), client.capstan().run(sql));
+    }
+
+    private void note(String sql, Answer expected, Answer actual) {
+        count++;
+        if (!actual.sorted().agreesWith(expected.sorted()))
+            found.add(new Script.Step(sql, expected, actual).toString());
     }
 
     private String filled(String shape) {
@@ -113,7 +145,7 @@ final class RepeatedStatements {
                 });
     }
 
-    private String oneOf(List<String> choices) {
+    private <T> T oneOf(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 }
