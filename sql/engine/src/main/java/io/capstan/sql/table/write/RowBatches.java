@@ -17,7 +17,7 @@ public final class RowBatches {
     private final RowCursor source;
     private final TypeContext interrupts;
     private final int maxRows;
-    private List<@Nullable Object[]> batch = List.of();
+    private List<@Nullable Object[]> batch = List.<@Nullable Object[]>of();
     private boolean exhausted;
     private long rowCount;
 
