@@ -112,7 +112,7 @@ final class NodeSchema {
                     "--loops",
                     RangeType.count("loops", 1, EventLoops.MAX),
                     new DefaultValue.Derived<>(
-                            "one fewer than the cores, from 1 to 8", _ -> loopsOfMachine()),
+                            "the cores; from four on one fewer, up to 8", _ -> loopsOfMachine()),
                     "The number of event loops, one thread each.");
 
     static final Setting<Duration> KEEPALIVE_TIMEOUT =

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// The event loops of one node, one thread each. The first runs the host's turns. Connections to
-/// clients and peers are spread over the others; if there is only one loop, it serves them too, and
-/// frames reach the host without changing threads.
+/// clients and peers are spread over the others. A second loop alone serves only SQL's sessions, so
+/// that frames reach the host without changing threads. With one loop, that serves them all.
 public final class EventLoops implements AutoCloseable {
 
     public static final int MAX = 16;
@@ -20,10 +20,13 @@ public final class EventLoops implements AutoCloseable {
     /// Every request passes the host's loop, so further loops would mostly wait for it.
     private static final int MAX_BY_DEFAULT = 8;
 
+    private static final int MIN_TO_SHARE_TURNS = 3;
+
     private static final Duration REPORTED_STALL = Duration.ofSeconds(1);
 
     private final Transport transport;
     private final EventLoopGroup hostGroup;
+    private final EventLoopGroup sessions;
     private final EventLoopGroup connections;
     private final StallWatch stalls;
 
@@ -31,16 +34,18 @@ public final class EventLoops implements AutoCloseable {
     EventLoops(Transport transport, String node, int number) {
         this.transport = transport;
         hostGroup = transport.group("capstan-" + node, 1);
-        connections = number == 1 ? hostGroup : transport.group("capstan-net-" + node, number - 1);
+        sessions = number == 1 ? hostGroup : transport.group("capstan-net-" + node, number - 1);
+        connections = number < MIN_TO_SHARE_TURNS ? hostGroup : sessions;
         System.Logger log = System.getLogger("capstan." + node);
         stalls =
                 new StallWatch(
                         hostGroup, REPORTED_STALL, text -> log.log(System.Logger.Level.INFO, text));
     }
 
-    /// The loops of a node with so many cores. One is left to the store, the log and the collector.
+    /// The loops of a node with so many cores. From four on, one is left to the store, the log and
+    /// the collector.
     public static int defaultFor(int cores) {
-        return Math.clamp(cores - 1, 1, MAX_BY_DEFAULT);
+        return Math.clamp(cores > MIN_TO_SHARE_TURNS ? cores - 1 : cores, 1, MAX_BY_DEFAULT);
     }
 
     /// The loop that runs the host.
@@ -56,12 +61,12 @@ public final class EventLoops implements AutoCloseable {
     /// A port whose connections are spread over the [#sessionLoops].
     public ListeningSocket listeningSocketOnSessionLoops(
             int backlog, Consumer<SocketChannel> accept) {
-        return new ListeningSocket(transport, connections, backlog, accept);
+        return new ListeningSocket(transport, sessions, backlog, accept);
     }
 
     List<EventLoop> sessionLoops() {
         List<EventLoop> all = new ArrayList<>();
-        connections.forEach(loop -> all.add((EventLoop) loop));
+        sessions.forEach(loop -> all.add((EventLoop) loop));
         return all;
     }
 
@@ -82,7 +87,7 @@ public final class EventLoops implements AutoCloseable {
     @Override
     public void close() {
         stalls.close();
-        connections.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        sessions.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
         hostGroup.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 }
