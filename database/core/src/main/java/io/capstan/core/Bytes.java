@@ -104,7 +104,7 @@ public final class Bytes implements Comparable<Bytes> {
 
     public Bytes slice(int from, int until) {
         Invariant.check(from >= 0 && from <= until && until <= length, "slice %s..%s", from, until);
-        return wrap(array, offset + from, until - from);
+        return from == until ? EMPTY : new Bytes(array, offset + from, until - from);
     }
 
     /// These bytes, copied if they are less than half of their array. Call it before keeping a

@@ -102,6 +102,7 @@ final class KeyRangeCheck {
     }
 
     private static Optional<NodeOutcome> firstOutside(ShardDescriptor shard, List<Bytes> keys) {
+        if (shard.range().equals(KeyRange.ALL)) return Optional.empty();
         for (Bytes key : keys) {
             Optional<NodeOutcome> refused = outside(shard, key);
             if (refused.isPresent()) return refused;

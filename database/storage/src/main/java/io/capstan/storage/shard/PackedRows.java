@@ -185,8 +185,16 @@ final class PackedRows {
 
     private int oldestSlot(long hash) {
         int oldest = bucket(hash);
-        for (int slot = oldest + 1, last = oldest + BUCKET_SLOTS; slot < last; slot++)
-            if (position(slot) < position(oldest)) oldest = slot;
+        long least = position(oldest);
+        // No slot is older than an empty one.
+        for (int slot = oldest + 1, last = oldest + BUCKET_SLOTS;
+                slot < last && least > 0;
+                slot++) {
+            long position = position(slot);
+            if (position >= least) continue;
+            least = position;
+            oldest = slot;
+        }
         return oldest;
     }
 

@@ -618,24 +618,22 @@ public final class TransactionCore {
     }
 
     private <T> Promise<T> step(Supplier<Promise<T>> step) {
-        return Promise.from(() -> {
+        try {
             requireReady();
-            busy = true;
-            Promise<T> result = new Promise<>();
-            Promise.from(step)
-                    .whenDone(
-                            value -> {
-                                endStep();
-                                result.complete(value);
-                            },
-                            failure -> {
-                                endStep();
-                                if (failure instanceof TransactionFailure known) failed(known);
-                                else end(alreadyEnded("has ended with an internal error"));
-                                result.fail(failure);
-                            });
-            return result;
-        });
+        } catch (TransactionFailure e) {
+            return Promise.failed(e);
+        }
+        busy = true;
+        Promise<T> result = Promise.from(step);
+        // The first consumer, so the step has ended when the caller hears of it.
+        result.whenDone(
+                unused -> endStep(),
+                failure -> {
+                    endStep();
+                    if (failure instanceof TransactionFailure known) failed(known);
+                    else end(alreadyEnded("has ended with an internal error"));
+                });
+        return result;
     }
 
     private void endStep() {

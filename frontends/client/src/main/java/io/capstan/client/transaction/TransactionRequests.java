@@ -44,6 +44,7 @@ final class TransactionRequests {
 
     final int partRows;
     private final long startNanos;
+    private final long greatestAgeNanos;
 
     /// Requests wait until the transaction is this old.
     private Duration leastAge = Duration.ZERO;
@@ -66,6 +67,7 @@ final class TransactionRequests {
         this.options = options;
         this.partRows = partRows;
         startNanos = port.monotonicNanos();
+        greatestAgeNanos = options.deadline().minus(LEAST_TIME).toNanos();
         random = new Randomness(id.nonce());
         attempt = Attempt.first(id);
     }
@@ -111,7 +113,7 @@ final class TransactionRequests {
     }
 
     boolean isExpired() {
-        return remaining().compareTo(LEAST_TIME) < 0;
+        return (onlyHoldsLocks ? 0 : port.monotonicNanos() - startNanos) > greatestAgeNanos;
     }
 
     TransactionFailure expired() {
