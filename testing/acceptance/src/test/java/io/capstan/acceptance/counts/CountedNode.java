@@ -87,15 +87,16 @@ final class CountedNode {
         assertThat(process.onExit().join().exitValue()).as(output).isZero();
     }
 
-    /// Runs the operation with the numbers from 0: `runs` times to fill the caches, and as often
-    /// again to count each run.
-    Measurement measure(IntConsumer operation, int runs) throws IOException {
-        for (int number = 0; number < runs; number++) operation.accept(number);
+    /// Runs the operation with new numbers for each round: `runs` times to fill the caches, and as
+    /// often again to count each run.
+    Measurement measure(IntConsumer operation, int runs, int round) throws IOException {
+        int first = 2 * runs * round;
+        for (int i = 0; i < runs; i++) operation.accept(first + i);
         var _ = takeMethods(runs);
         var _ = takeTotals();
         List<Counts> samples = new ArrayList<>();
-        for (int number = runs; number < 2 * runs; number++) {
-            operation.accept(number);
+        for (int i = runs; i < 2 * runs; i++) {
+            operation.accept(first + i);
             samples.add(takeTotals());
         }
         return new Measurement(Counts.fifthPercentile(samples), takeMethods(runs));

@@ -100,10 +100,18 @@ public final class CountingAgent {
     private static Path findLoopState() throws IOException {
         try (var tasks = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
             for (Path task : tasks)
-                if (Files.readString(task.resolve("comm")).startsWith("capstan-n1"))
-                    return task.resolve("stat");
+                if (nameOf(task).startsWith("capstan-n1")) return task.resolve("stat");
         }
         throw new IOException("the node has no event loop");
+    }
+
+    /// Empty if the thread has just ended.
+    private static String nameOf(Path task) {
+        try {
+            return Files.readString(task.resolve("comm"));
+        } catch (IOException _) {
+            return "";
+        }
     }
 
     private static void writeMethods(DataOutputStream out) throws IOException {

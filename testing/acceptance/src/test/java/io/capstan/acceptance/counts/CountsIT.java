@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,6 +27,9 @@ class CountsIT {
     private static final Path PAGE = RepositoryRoot.path().resolve("docs/internals/counts.md");
     private static final Path REPORTS = Path.of("target", "counts");
 
+    /// A change of the code shows in every round, and a burst of other work does not.
+    private static final int MAX_ROUNDS = 3;
+
     /// The page ends with this head, and the rows of the record.
     private static final String HEAD =
             """
@@ -35,34 +39,47 @@ class CountsIT {
 
     @Test
     void everyOperationDoesTheRecordedWork(ProcessCluster cluster) throws IOException {
-        Map<String, Counts> counted = count(cluster);
-        Files.writeString(REPORTS.resolve("table.md"), table(counted));
         String page = Files.readString(PAGE);
         int head = page.indexOf(HEAD);
-        if (Boolean.getBoolean("capstan.counts.record")) {
+        boolean renews = Boolean.getBoolean("capstan.counts.record");
+        Map<String, Counts> recorded = parse(renews ? "" : page.substring(head + HEAD.length()));
+        Map<String, Counts> counted = count(cluster, recorded);
+        Files.writeString(REPORTS.resolve("table.md"), table(counted));
+        if (renews) {
             Files.writeString(PAGE, page.substring(0, head) + table(counted));
             return;
         }
-        Map<String, Counts> recorded = parse(page.substring(head + HEAD.length()));
+
         assertThat(differences(counted, recorded))
                 .as("counts that differ from their record; `./check counts --record` renews it")
                 .isEmpty();
     }
 
-    private static Map<String, Counts> count(ProcessCluster cluster) throws IOException {
+    private static Map<String, Counts> count(ProcessCluster cluster, Map<String, Counts> recorded)
+            throws IOException {
         var node = new CountedNode(cluster);
         List<Operation> operations = CountedOperations.prepare(cluster, node.node());
         node.runThreadsInTurns();
         Files.createDirectories(REPORTS);
         Map<String, Counts> counted = new LinkedHashMap<>();
         for (Operation operation : operations) {
-            Measurement measured = node.measure(operation.run(), operation.runs());
+            Measurement measured = measure(node, operation, recorded.get(operation.name()));
             counted.put(operation.name(), measured.counts());
             Files.write(
                     REPORTS.resolve(operation.name().replaceAll("\\W+", "-") + ".txt"),
                     largestFirst(measured.bytecodesByMethod()));
         }
         return counted;
+    }
+
+    private static Measurement measure(
+            CountedNode node, Operation operation, @Nullable Counts recorded) throws IOException {
+        for (int round = 0; ; round++) {
+            Measurement measured = node.measure(operation.run(), operation.runs(), round);
+            if (recorded == null
+                    || measured.counts().agreeWith(recorded)
+                    || round + 1 == MAX_ROUNDS) return measured;
+        }
     }
 
     private static List<String> largestFirst(Map<String, Double> bytecodes) {
