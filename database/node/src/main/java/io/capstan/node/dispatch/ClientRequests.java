@@ -11,6 +11,8 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.LeaderHint;
 import io.capstan.core.wire.RequestMarks;
@@ -39,8 +41,9 @@ public final class ClientRequests {
     /// Beyond this, the oldest open one counts as a client's request.
     private static final int MAX_BACKGROUND_READS = 1_024;
 
-    /// A get with a longer answer goes to the router, so that [DueReads] limits a turn's bytes.
-    private static final int MAX_CALLED_GET_BYTES = 8 << 10;
+    /// A request with a longer answer goes on as usual, so that [DueReads] limits a turn's bytes.
+    /// It finds any locks that its call has taken.
+    private static final int MAX_CALLED_BYTES = 8 << 10;
 
     private final SequencedSet<RequestId> backgroundReads = new LinkedHashSet<>();
     private final RequestDispatcher requests;
@@ -184,27 +187,38 @@ public final class ClientRequests {
                 RequestValidator.refusal(request, catalog)
                         .or(() -> RequestValidator.expiryRefusal(request, requests.now().hybrid()));
         if (refused.isPresent()) answer(request, refused.get());
-        else if (TransactionCoordinator.coordinates(request))
-            requests.ofNode().toCoordinator(request, tracer::requestRouted);
-        else if (!answersByCall(request, entering.hintTag()))
-            route(request, entering.remainingMillis(), entering.hintTag());
+        else if (!answersByCall(request, entering.hintTag())) passOn(entering);
     }
 
-    /// Only with one loop: several read their stripes side by side.
+    private void passOn(EnteringRequest entering) {
+        Request request = entering.request();
+        if (TransactionCoordinator.coordinates(request))
+            requests.ofNode().toCoordinator(request, tracer::requestRouted);
+        else route(request, entering.remainingMillis(), entering.hintTag());
+    }
+
+    /// Not if several loops share the turn: they read their stripes side by side.
     private boolean answersByCall(Request request, long hintTag) {
-        if (!(request.operation() instanceof Query.Get)
+        boolean isGet = request.operation() instanceof Query.Get;
+        if (!(isGet || readsKeys(request))
                 || requests.stripes().loops().count() > 1
                 || request.tag().expiry().millis() <= requests.now().hybrid().millis())
             return false;
         ReplicaSlot<?> leader = calls.leaderOf(request);
-        if (leader == null) return false;
+        if (leader == null || requests.isInProgress(request.id())) return false;
         NodeOutcome outcome = calls.call(leader, request);
-        if (outcome == null || DueReads.bytesOf(outcome) > MAX_CALLED_GET_BYTES) return false;
+        if (outcome == null || DueReads.bytesOf(outcome) > MAX_CALLED_BYTES) return false;
         calls.count(leader, request);
-        catalog.shard(leader.shard())
-                .ifPresent(shard -> requests.served(request, hintTag, shard, requests.self()));
+        if (isGet)
+            catalog.shard(leader.shard())
+                    .ifPresent(shard -> requests.served(request, hintTag, shard, requests.self()));
         answer(request, outcome);
         return true;
+    }
+
+    private static boolean readsKeys(Request request) {
+        return request.operation() instanceof TransactionQuery.Read read
+                && read.target() instanceof RowsToRead.Keys;
     }
 
     /// The [AdmissionGate] turns the request away. A client that does not read `retryAfterMillis`
