@@ -14,7 +14,9 @@ import io.capstan.core.time.HybridTime;
 /// Kulkarni et al. (2014), figure 5.
 public final class HybridClock {
     private final long maxLeadMillis;
-    private HybridTime last = HybridTime.ZERO;
+
+    /// One thread at a time changes it, and any may read it.
+    private volatile HybridTime last = HybridTime.ZERO;
 
     /// `maxLeadMillis`: how far a received time may be ahead of this node's wall clock, in
     /// milliseconds.

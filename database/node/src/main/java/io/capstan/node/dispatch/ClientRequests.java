@@ -22,7 +22,6 @@ import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogCopyReads;
 import io.capstan.node.control.AccessKeySealing;
-import io.capstan.node.replica.DueReads;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.RequestTracer;
 import io.capstan.node.router.RequestValidator;
@@ -40,10 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class ClientRequests {
     /// Beyond this, the oldest open one counts as a client's request.
     private static final int MAX_BACKGROUND_READS = 1_024;
-
-    /// A request with a longer answer goes on as usual, so that [DueReads] limits a turn's bytes.
-    /// It finds any locks that its call has taken.
-    private static final int MAX_CALLED_BYTES = 8 << 10;
 
     private final SequencedSet<RequestId> backgroundReads = new LinkedHashSet<>();
     private final RequestDispatcher requests;
@@ -153,10 +148,9 @@ public final class ClientRequests {
     }
 
     private @Nullable NodeOutcome call(ReplicaSlot<?> leader, Request request) {
-        if (RequestValidator.refusal(request, catalog).isPresent()) return null;
-        NodeOutcome outcome = calls.call(leader, request);
-        if (outcome != null) calls.count(leader, request);
-        return outcome;
+        return RequestValidator.refusal(request, catalog).isPresent()
+                ? null
+                : calls.call(leader, request);
     }
 
     /// Refuses the port's requests of this turn, because the node does not serve.
@@ -207,8 +201,7 @@ public final class ClientRequests {
         ReplicaSlot<?> leader = calls.leaderOf(request);
         if (leader == null || requests.isInProgress(request.id())) return false;
         NodeOutcome outcome = calls.call(leader, request);
-        if (outcome == null || DueReads.bytesOf(outcome) > MAX_CALLED_BYTES) return false;
-        calls.count(leader, request);
+        if (outcome == null) return false;
         if (isGet)
             catalog.shard(leader.shard())
                     .ifPresent(shard -> requests.served(request, hintTag, shard, requests.self()));

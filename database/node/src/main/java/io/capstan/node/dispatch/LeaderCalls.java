@@ -9,12 +9,14 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.program.OutputPart;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.replica.DueReads;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.node.router.CopyGate;
@@ -37,12 +39,17 @@ final class LeaderCalls {
 
     private static final int MAX_PAGE_ROWS = 256;
 
+    /// Once calls have read so much since a turn began, reads are requests, which [DueReads] and
+    /// [QueryOutputs] limit.
+    private static final long MAX_TURN_BYTES = 1 << 20;
+
     private final RequestDispatcher requests;
     private final Replicas replicas;
     private final Catalog catalog;
     private final CopyGate copies;
     private final StatisticsCollector statistics;
     private final ReplicaEvidence byLease;
+    private long turnBytes;
 
     LeaderCalls(
             RequestDispatcher requests,
@@ -59,9 +66,14 @@ final class LeaderCalls {
                         .withAsked(List.of(requests.self()));
     }
 
+    void startTurn() {
+        turnBytes = 0;
+    }
+
     /// The replica to call; null if the request is no short read, or its leader is elsewhere.
     @Nullable ReplicaSlot<?> leaderOf(Request request) {
-        if (!(request.level() instanceof Consistency.Linearizable)
+        if (turnBytes >= MAX_TURN_BYTES
+                || !(request.level() instanceof Consistency.Linearizable)
                 || !request.trace().isNone()
                 || !request.shard().isNone()
                 || request.table().equals(TableId.SYSTEM)) return null;
@@ -97,15 +109,20 @@ final class LeaderCalls {
                 || requests.ofReplicas().refusal(leader, request) != null) return null;
         try {
             Outcome.Done done = leader.call(request, (Query) request.operation(), requests.now());
-            return done == null ? null : done.withEvidence(byLease);
+            if (done == null) return null;
+            count(leader, request, done);
+            return done.withEvidence(byLease);
         } catch (Invariant.Violation | MalformedDataException _) {
             // Only a turn can stop the replica.
             return null;
         }
     }
 
-    /// The caller has got its answer.
-    void count(ReplicaSlot<?> leader, Request request) {
+    private void count(ReplicaSlot<?> leader, Request request, Outcome.Done done) {
+        turnBytes +=
+                done.result() instanceof Result.ProgramOutput(Bytes output)
+                        ? output.length()
+                        : DueReads.bytesOf(done);
         statistics.count(leader, request, requests.now());
         boolean locks =
                 request.operation() instanceof TransactionQuery.Read read

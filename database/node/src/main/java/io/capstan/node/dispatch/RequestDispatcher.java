@@ -66,6 +66,7 @@ public final class RequestDispatcher implements RouterContext {
     private final Attestations attestations;
     private final Router router;
     private final LeaderHints hints;
+    private final LeaderCalls calls;
     private final ClientRequests ofClients;
     private final ReplicaRequests ofReplicas;
     private final NodeRequests ofNode;
@@ -105,14 +106,8 @@ public final class RequestDispatcher implements RouterContext {
         attestations = new Attestations(self, catalog, keys, lies, messages::send);
         router = new Router(this, catalog, random, attestations);
         hints = new LeaderHints(self, catalog);
-        ofClients =
-                new ClientRequests(
-                        this,
-                        local,
-                        new LeaderCalls(this, replicas, catalog, statistics),
-                        catalog,
-                        observer,
-                        tracer);
+        calls = new LeaderCalls(this, replicas, catalog, statistics);
+        ofClients = new ClientRequests(this, local, calls, catalog, observer, tracer);
         var feedProofs = new ClientId(random.stream("feeds").nextLong());
         ofReplicas =
                 new ReplicaRequests(
@@ -176,6 +171,7 @@ public final class RequestDispatcher implements RouterContext {
     /// Starts a turn at this time.
     void startTurn(CurrentTime turn) {
         now = turn;
+        calls.startTurn();
         attestations.startTurn();
         tracer.startTurn(turn.monotonicNanos());
     }

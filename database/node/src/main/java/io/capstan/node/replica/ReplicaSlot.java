@@ -492,6 +492,8 @@ public final class ReplicaSlot<M extends Message> {
     /// Answers a linearizable query between two steps. Null, without any effect, if it cannot.
     public Outcome.@Nullable Done call(Request request, Query query, CurrentTime now) {
         if (replacingState || store.hasPending() || policy.commitWait()) return null;
+        // Their reads cannot stop short of the disk.
+        if (store.rows().hasStagedCommits()) return null;
         boolean locks = query instanceof TransactionQuery.Read read && read.lock().isPresent();
         // A write among the inputs has passed the locks, and the log does not show it yet.
         if (locks && (actor.hasRequests() || Objects.requireNonNull(gate).isDraining()))

@@ -130,6 +130,16 @@ class LeaderCallsTest {
     }
 
     @Test
+    void longAnswersEndTheCallsUntilTheNextTurn() {
+        client.put(leader, table, "k", "v".repeat(400_000));
+        for (int i = 0; i < 3; i++) assertThat(call(get())).isNotNull();
+
+        assertThat(call(get())).isNull();
+        world.run(Duration.ofMillis(300));
+        assertThat(call(get())).isNotNull();
+    }
+
+    @Test
     void aCallMeetsTheAccessCheck() {
         Refusal denied = new Refusal(ErrorCode.PERMISSION_DENIED, "no");
         leader.host().restrictClients((_, _) -> Optional.of(denied));

@@ -111,7 +111,7 @@ public final class ShardRows {
         return coldReads;
     }
 
-    boolean hasStagedCommits() {
+    public boolean hasStagedCommits() {
         return !stagedCommits.isEmpty();
     }
 
