@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// and those that have arrived behind it, up to the next ReadyForQuery. No thread waits for the
 /// next message, except in `COPY`.
 final class MessageLoop {
+    /// After so many messages of a pipeline, the loop's other work has its turn.
+    private static final int MAX_MESSAGES_IN_A_ROW = 12;
+
     private final ClientConnection connection;
     private final MessageReader in;
     private final MessageWriter out;
@@ -48,9 +51,13 @@ final class MessageLoop {
     /// Handles messages on the loop until one needs the pool. Null if the session waits for its
     /// client or for the engine.
     @Nullable PoolStep advance() {
-        while (true) {
+        for (int handled = 0; ; handled++) {
             MessageType type = currentOrNext();
             if (type == null) return null;
+            if (handled == MAX_MESSAGES_IN_A_ROW) {
+                connection.wake();
+                return null;
+            }
             var progress = failure == null ? tryHandle(type, true) : null;
             if (progress == null) return new PoolStep(Priority.URGENT, this::runCycle);
             switch (progress) {

@@ -16,9 +16,11 @@ final class TrackedLocks implements KvLocks {
 
     private final KvTransaction store;
     private final KeyLog held;
+    private final Runnable beforeLock;
     private final List<Mark> marks = new ArrayList<>();
 
-    TrackedLocks(KvTransaction store, KeyLog held) {
+    TrackedLocks(KvTransaction store, KeyLog held, Runnable beforeLock) {
+        this.beforeLock = beforeLock;
         this.store = store;
         this.held = held;
     }
@@ -45,6 +47,7 @@ final class TrackedLocks implements KvLocks {
 
     @Override
     public boolean reserve(String keyspace, Bytes key, KvTransaction.LockMode mode) {
+        beforeLock.run();
         return store.locks().reserve(keyspace, key, mode);
     }
 

@@ -48,6 +48,8 @@ final class TrackedTransaction implements KvTransaction {
         if (keys.isEmpty()) return store.lockAll(keyspace, keys, mode);
         List<Bytes> asked = List.copyOf(keys);
         Wait wait = new KeyLog.Entry(keyspace, asked.getFirst(), false).waitFor();
+        // Also a call that fails or needs a thread may leave locks.
+        list();
         session.beginWait(wait, () -> awaited(keyspace, asked, mode));
         try {
             List<@Nullable Bytes> values = store.lockAll(keyspace, keys, mode);
@@ -90,7 +92,7 @@ final class TrackedTransaction implements KvTransaction {
 
     @Override
     public KvLocks locks() {
-        if (locks == null) locks = new TrackedLocks(store, held);
+        if (locks == null) locks = new TrackedLocks(store, held, this::list);
         return locks;
     }
 
