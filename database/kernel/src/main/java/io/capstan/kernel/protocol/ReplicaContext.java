@@ -10,13 +10,15 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.program.ShardPrograms;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Where a replica sits: its shard, its own id and node, its table's policy, its stream of chance
 /// and its settings. The descriptor is the one recovered. `version`: asked before a format is
 /// written that version 1 did not have. `appliedStamp`: that of the last entry in the recovered
 /// state. `localities`: as the node's catalog has them at the moment. `keys`: for protocols whose
-/// replicas may lie. `programs`: those that the node knows.
+/// replicas may lie. `programs`: those that the node knows. `mustHandOver`: whether that node's
+/// replica may not be replaced while it is silent.
 public record ReplicaContext(
         ShardDescriptor descriptor,
         ReplicaId self,
@@ -28,7 +30,8 @@ public record ReplicaContext(
         HybridTime appliedStamp,
         Supplier<Localities> localities,
         Keyring keys,
-        ShardPrograms programs) {
+        ShardPrograms programs,
+        Predicate<NodeId> mustHandOver) {
     /// In a cluster that stays at version 1, and so has no localities.
     public ReplicaContext(
             ShardDescriptor descriptor,
@@ -48,6 +51,7 @@ public record ReplicaContext(
                 HybridTime.ZERO,
                 () -> Localities.NONE,
                 Keyring.NONE,
-                ShardPrograms.BUILT_IN);
+                ShardPrograms.BUILT_IN,
+                _ -> false);
     }
 }

@@ -6,6 +6,7 @@ import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogFile;
 import io.capstan.node.catalog.MemberVersions;
+import io.capstan.node.control.job.MoveJob;
 import io.capstan.node.keys.NodeKeys;
 import io.capstan.node.replica.AppliedBytes;
 import io.capstan.node.replica.LogMending;
@@ -120,7 +121,8 @@ final class StorageWiring {
                                 versions,
                                 base.stripes.oneEach(() -> new CachedLocalities(catalog)),
                                 base.stripes.oneEach(keys::newKeyring),
-                                ports.programs()),
+                                ports.programs(),
+                                (shard, node) -> MoveJob.needsHandOver(catalog, shard, node)),
                         snapshots,
                         base.outdated,
                         base.observer);

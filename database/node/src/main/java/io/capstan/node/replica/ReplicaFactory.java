@@ -35,6 +35,7 @@ import io.capstan.storage.shard.HeapStore;
 import io.capstan.storage.shard.ShardStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -51,6 +52,7 @@ public final class ReplicaFactory {
     private final Function<ShardId, Supplier<Localities>> localities;
     private final Function<ShardId, Keyring> keys;
     private final ShardPrograms programs;
+    private final BiPredicate<ShardId, NodeId> mustHandOver;
 
     public ReplicaFactory(
             NodeId self,
@@ -63,7 +65,9 @@ public final class ReplicaFactory {
             ClusterVersion version,
             Function<ShardId, Supplier<Localities>> localities,
             Function<ShardId, Keyring> keys,
-            ShardPrograms programs) {
+            ShardPrograms programs,
+            BiPredicate<ShardId, NodeId> mustHandOver) {
+        this.mustHandOver = mustHandOver;
         this.programs = programs;
         this.keys = keys;
         this.self = self;
@@ -150,7 +154,8 @@ public final class ReplicaFactory {
                         store.appliedStamp(),
                         localities.apply(shard),
                         keys.apply(shard),
-                        programs);
+                        programs,
+                        node -> mustHandOver.test(shard, node));
         Replica<M> actor = protocol.open(context, recovered);
         ActorSlot<M> slot =
                 new ActorSlot<>(

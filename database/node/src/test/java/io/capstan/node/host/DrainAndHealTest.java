@@ -152,6 +152,25 @@ class DrainAndHealTest {
         cluster.assertNothingIsLost("n1");
     }
 
+    /// The runner would take the move back. The pause lets the new replica act first.
+    @Test
+    void aMoveKeepsAReplicaThatFallsSilentWithTheOnlyCopyOfAWrite() {
+        var cluster = new JobCluster(4, QUORUM);
+        cluster.world.partition("n2");
+        cluster.writeAtOne("n2");
+        Job move = cluster.start(new MoveReplica(SHARD, cluster.id("n2"), cluster.id("n4")));
+        cluster.await("the new replica exists", _ -> cluster.holders(SHARD).contains("n4"));
+        cluster.control(move, ControlJob.Action.PAUSE);
+        cluster.world.run(Duration.ofSeconds(20));
+
+        cluster.world.partition();
+        cluster.world.run(Duration.ofSeconds(5));
+        cluster.control(move, ControlJob.Action.RESUME);
+
+        assertThat(cluster.awaitEnd(move).state()).isEqualTo(State.DONE);
+        cluster.assertNothingIsLost("n4");
+    }
+
     @Test
     void aQuorumTableOfSqlGivesEveryWriteItsQuorumAndHealsByItself() {
         var cluster = new JobCluster(3, RAFT);

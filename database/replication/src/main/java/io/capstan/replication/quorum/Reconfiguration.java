@@ -37,6 +37,9 @@ import java.util.SortedSet;
 /// compared with uses the new epoch and rejects messages of earlier ones, so no write can be
 /// acknowledged any more that the new replica does not know.
 ///
+/// A write that asked for fewer replicas than the table's quorum may be on the leaving member
+/// alone. So a move also waits for that member if it is dead ([QuorumState#mustHandOver]).
+///
 /// After Lamport, Malkhi, Zhou, "Vertical Paxos and Primary-Backup Replication" (2009): another
 /// group decides the configuration; Raft thesis 4.3 for counting both sets of members.
 final class Reconfiguration {
@@ -118,7 +121,8 @@ final class Reconfiguration {
         long through = old.stream().filter(merkleSync.syncedMembers()::contains).count();
         for (Member member : state.otherMembers) {
             boolean open = !merkleSync.syncedMembers().contains(member.replica());
-            if (old.contains(member.replica()) && open && !state.isDead(member)) return false;
+            if (!open || !old.contains(member.replica())) continue;
+            if (!state.isDead(member) || state.mustHandOver.test(member.node())) return false;
         }
         // Earlier writes had other quorums than the present ones.
         if (state.isChangingQuorums) return through == old.size();

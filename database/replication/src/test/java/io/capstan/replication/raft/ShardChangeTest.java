@@ -95,7 +95,8 @@ final class ShardChangeTest {
                         splitAt,
                         () -> Localities.NONE,
                         Keyring.NONE,
-                        ShardPrograms.BUILT_IN);
+                        ShardPrograms.BUILT_IN,
+                        _ -> false);
         assertThat(new LogState(context, fresh.disk.recovered(r(1))).log.lastStamp())
                 .isEqualTo(splitAt);
     }

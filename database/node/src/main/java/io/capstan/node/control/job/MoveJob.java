@@ -6,6 +6,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.request.AdminOperation.ChangeMembers;
@@ -78,6 +79,16 @@ public final class MoveJob implements JobKind {
         return Jobs.unfinished(catalog).stream()
                 .filter(job -> job.kind().equals(KIND) && to(job).equals(node))
                 .toList();
+    }
+
+    /// Whether a move takes the shard off this node, which may hold the only copy of a write. The
+    /// new replica asks, because it may find the node dead before the runner takes the move back.
+    public static boolean needsHandOver(Catalog catalog, ShardId shard, NodeId node) {
+        return Jobs.on(catalog, shard)
+                .filter(job -> job.kind().equals(KIND) && from(job).equals(node))
+                .flatMap(_ -> catalog.shard(shard))
+                .flatMap(row -> HandOver.obstacle(catalog, row, node, other -> !other.equals(node)))
+                .isPresent();
     }
 
     /// What the target stores about a move to it; empty for nothing.

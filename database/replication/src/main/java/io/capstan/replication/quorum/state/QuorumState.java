@@ -1,6 +1,7 @@
 package io.capstan.replication.quorum.state;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.QuorumSizes;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The state that all parts of a replica share, with the quorums of its members and its policy.
@@ -35,6 +37,7 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
 
     public final QuorumSizes sizes;
     public final LocalQuorums localQuorums;
+    public final Predicate<NodeId> mustHandOver;
 
     /// The policy change that is altering the number of replicas, if any.
     public @Nullable PolicyChange resize;
@@ -53,6 +56,7 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
 
         sizes = new QuorumSizes(replicaContext.policy());
         localQuorums = new LocalQuorums(this, replicaContext.localities());
+        mustHandOver = replicaContext.mustHandOver();
         quorums = new Quorums(descriptor.configuration());
     }
 
