@@ -142,7 +142,8 @@ final class TestMember {
                         HybridTime.ZERO,
                         () -> Localities.NONE,
                         keys,
-                        ShardPrograms.BUILT_IN);
+                        ShardPrograms.BUILT_IN,
+                        _ -> false);
         long last = log.isEmpty() ? previousIndex : log.lastKey();
         return new PbftProtocol()
                 .open(
