@@ -171,6 +171,24 @@ class DrainAndHealTest {
         cluster.assertNothingIsLost("n4");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theRemovalOfANodeThatFallsSilentWaitsForItOrForADecision(boolean returns) {
+        var cluster = new JobCluster(4, QUORUM);
+        NodeId leaving = cluster.id("n2");
+        cluster.world.partition("n2");
+        cluster.writeAtOne("n2");
+        cluster.ask(new AdminOperation.RemoveNode(leaving));
+        cluster.world.run(Duration.ofSeconds(30));
+        assertThat(cluster.holders(SHARD)).contains("n2");
+
+        if (returns) cluster.world.partition();
+        else cluster.ask(new AdminOperation.RemoveNode(leaving));
+
+        cluster.await("n2 is removed", catalog -> catalog.isRemoved(leaving));
+        if (returns) cluster.assertNothingIsLost("n4");
+    }
+
     @Test
     void aQuorumTableOfSqlGivesEveryWriteItsQuorumAndHealsByItself() {
         var cluster = new JobCluster(3, RAFT);

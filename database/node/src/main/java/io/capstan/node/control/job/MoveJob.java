@@ -81,14 +81,20 @@ public final class MoveJob implements JobKind {
                 .toList();
     }
 
-    /// Whether a move takes the shard off this node, which may hold the only copy of a write. The
-    /// new replica asks, because it may find the node dead before the runner takes the move back.
+    /// Whether the shard is leaving this node, which may hold the only copy of a write, and which
+    /// no operator has given up. The new replica asks, because it may find the node dead before the
+    /// runner does.
     public static boolean needsHandOver(Catalog catalog, ShardId shard, NodeId node) {
-        return Jobs.on(catalog, shard)
-                .filter(job -> job.kind().equals(KIND) && from(job).equals(node))
-                .flatMap(_ -> catalog.shard(shard))
-                .flatMap(row -> HandOver.obstacle(catalog, row, node, other -> !other.equals(node)))
-                .isPresent();
+        boolean isMoving =
+                Jobs.on(catalog, shard)
+                        .filter(job -> job.kind().equals(KIND) && from(job).equals(node))
+                        .isPresent();
+        boolean isRemovedAlive = catalog.jobOn(node).filter(job -> !job.nodeLost()).isPresent();
+        return (isMoving || isRemovedAlive)
+                && catalog.shard(shard)
+                        .flatMap(row ->
+                                HandOver.obstacle(catalog, row, node, other -> !other.equals(node)))
+                        .isPresent();
     }
 
     /// What the target stores about a move to it; empty for nothing.
