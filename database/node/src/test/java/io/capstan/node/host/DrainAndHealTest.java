@@ -179,7 +179,7 @@ class DrainAndHealTest {
         cluster.world.partition("n2");
         cluster.writeAtOne("n2");
         cluster.ask(new AdminOperation.RemoveNode(leaving));
-        cluster.world.run(Duration.ofSeconds(30));
+        cluster.world.run(Duration.ofMinutes(2)); // longer than the pause after a failed move
         assertThat(cluster.holders(SHARD)).contains("n2");
 
         if (returns) cluster.world.partition();
