@@ -133,6 +133,11 @@ class LocalClusterIT {
                 CapstanClient client = client(cluster)) {
             createTable(client, Partitioning.HASH);
             cluster.entries().subList(1, 3).forEach(cluster::stop);
+            // A surviving leader still knows the whole catalog while its lease lasts.
+            long end = System.nanoTime() + PATIENCE.toNanos();
+            Table system = client.systemTable();
+            while (!system.withReceipts().get(Bytes.utf8("k"), any).receipt().isFallback())
+                assertThat(System.nanoTime()).as("the lease ends").isLessThan(end);
             assertThatThrownBy(() -> client.table("new", any)).hasMessageContaining("cannot tell");
             assertThatThrownBy(() -> client.catalog(any).table("new"))
                     .hasMessageContaining("cannot tell");
