@@ -2,7 +2,7 @@
 # Measures all published figures on this commit, and writes them into docs/reference/benchmarks.md, its chart and the README.
 #   scripts/bench/publish.sh
 # It runs the command in each comment `<!-- measured: COMMAND -->` of the page, and puts its table after the comment.
-# It takes about half an hour, and needs an idle machine. Nothing is written unless every command succeeds.
+# It needs an idle machine. Nothing is written unless every command succeeds.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 page=docs/reference/benchmarks.md

@@ -122,7 +122,7 @@ final class StorageWiring {
                                 base.stripes.oneEach(() -> new CachedLocalities(catalog)),
                                 base.stripes.oneEach(keys::newKeyring),
                                 ports.programs(),
-                                (shard, node) -> MoveJob.needsHandOver(catalog, shard, node)),
+                                (shard, node) -> MoveJob.mustHandOver(catalog, shard, node)),
                         snapshots,
                         base.outdated,
                         base.observer);

@@ -38,7 +38,7 @@ import java.util.SortedSet;
 /// acknowledged any more that the new replica does not know.
 ///
 /// A write that asked for fewer replicas than the table's quorum may be on the leaving member
-/// alone. So a move also waits for that member if it is dead ([QuorumState#mustHandOver]).
+/// alone. So moves and removals wait for it even if it is dead ([QuorumState#mustHandOver]).
 ///
 /// After Lamport, Malkhi, Zhou, "Vertical Paxos and Primary-Backup Replication" (2009): another
 /// group decides the configuration; Raft thesis 4.3 for counting both sets of members.

@@ -84,7 +84,7 @@ public final class MoveJob implements JobKind {
     /// Whether the shard is leaving this node, which may hold the only copy of a write, and which
     /// no operator has given up. The new replica asks, because it may find the node dead before the
     /// runner does.
-    public static boolean needsHandOver(Catalog catalog, ShardId shard, NodeId node) {
+    public static boolean mustHandOver(Catalog catalog, ShardId shard, NodeId node) {
         boolean isMoving =
                 Jobs.on(catalog, shard)
                         .filter(job -> job.kind().equals(KIND) && from(job).equals(node))
