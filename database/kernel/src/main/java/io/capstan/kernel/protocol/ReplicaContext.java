@@ -10,7 +10,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.program.ShardPrograms;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /// Where a replica sits: its shard, its own id and node, its table's policy, its stream of chance
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /// written that version 1 did not have. `appliedStamp`: that of the last entry in the recovered
 /// state. `localities`: as the node's catalog has them at the moment. `keys`: for protocols whose
 /// replicas may lie. `programs`: those that the node knows. `mustHandOver`: whether that node's
-/// replica may not be replaced while it is silent.
+/// replica may hold the only copy of a write, given these members of the shard.
 public record ReplicaContext(
         ShardDescriptor descriptor,
         ReplicaId self,
@@ -31,7 +31,7 @@ public record ReplicaContext(
         Supplier<Localities> localities,
         Keyring keys,
         ShardPrograms programs,
-        Predicate<NodeId> mustHandOver) {
+        BiPredicate<ShardDescriptor, NodeId> mustHandOver) {
     /// In a cluster that stays at version 1, and so has no localities.
     public ReplicaContext(
             ShardDescriptor descriptor,
@@ -52,6 +52,6 @@ public record ReplicaContext(
                 () -> Localities.NONE,
                 Keyring.NONE,
                 ShardPrograms.BUILT_IN,
-                _ -> false);
+                (_, _) -> false);
     }
 }

@@ -6,7 +6,7 @@ import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogFile;
 import io.capstan.node.catalog.MemberVersions;
-import io.capstan.node.control.job.MoveJob;
+import io.capstan.node.control.job.HandOver;
 import io.capstan.node.keys.NodeKeys;
 import io.capstan.node.replica.AppliedBytes;
 import io.capstan.node.replica.LogMending;
@@ -122,7 +122,7 @@ final class StorageWiring {
                                 base.stripes.oneEach(() -> new CachedLocalities(catalog)),
                                 base.stripes.oneEach(keys::newKeyring),
                                 ports.programs(),
-                                (shard, node) -> MoveJob.mustHandOver(catalog, shard, node)),
+                                (shard, node) -> HandOver.mustHandOver(catalog, shard, node)),
                         snapshots,
                         base.outdated,
                         base.observer);

@@ -52,7 +52,7 @@ public final class ReplicaFactory {
     private final Function<ShardId, Supplier<Localities>> localities;
     private final Function<ShardId, Keyring> keys;
     private final ShardPrograms programs;
-    private final BiPredicate<ShardId, NodeId> mustHandOver;
+    private final BiPredicate<ShardDescriptor, NodeId> mustHandOver;
 
     public ReplicaFactory(
             NodeId self,
@@ -66,7 +66,7 @@ public final class ReplicaFactory {
             Function<ShardId, Supplier<Localities>> localities,
             Function<ShardId, Keyring> keys,
             ShardPrograms programs,
-            BiPredicate<ShardId, NodeId> mustHandOver) {
+            BiPredicate<ShardDescriptor, NodeId> mustHandOver) {
         this.mustHandOver = mustHandOver;
         this.programs = programs;
         this.keys = keys;
@@ -155,7 +155,7 @@ public final class ReplicaFactory {
                         localities.apply(shard),
                         keys.apply(shard),
                         programs,
-                        node -> mustHandOver.test(shard, node));
+                        mustHandOver);
         Replica<M> actor = protocol.open(context, recovered);
         ActorSlot<M> slot =
                 new ActorSlot<>(

@@ -38,7 +38,8 @@ import java.util.SortedSet;
 /// acknowledged any more that the new replica does not know.
 ///
 /// A write that asked for fewer replicas than the table's quorum may be on the leaving member
-/// alone. So moves and removals wait for it even if it is dead ([QuorumState#mustHandOver]).
+/// alone. So the new replica waits for it even if it is dead ([QuorumState#mustHandOver]), until a
+/// `RemoveLost` takes it from the old members.
 ///
 /// After Lamport, Malkhi, Zhou, "Vertical Paxos and Primary-Backup Replication" (2009): another
 /// group decides the configuration; Raft thesis 4.3 for counting both sets of members.
@@ -122,7 +123,12 @@ final class Reconfiguration {
         for (Member member : state.otherMembers) {
             boolean open = !merkleSync.syncedMembers().contains(member.replica());
             if (!open || !old.contains(member.replica())) continue;
-            if (!state.isDead(member) || state.mustHandOver.test(member.node())) return false;
+            if (!state.isDead(member)) return false;
+            if (state.mustHandOver(member)) {
+                // The operator may change the answer by a setting, of which no input tells.
+                state.scheduleTimeout(state.timeoutNanos());
+                return false;
+            }
         }
         // Earlier writes had other quorums than the present ones.
         if (state.isChangingQuorums) return through == old.size();

@@ -143,7 +143,7 @@ final class TestMember {
                         () -> Localities.NONE,
                         keys,
                         ShardPrograms.BUILT_IN,
-                        _ -> false);
+                        (_, _) -> false);
         long last = log.isEmpty() ? previousIndex : log.lastKey();
         return new PbftProtocol()
                 .open(

@@ -96,7 +96,7 @@ final class ShardChangeTest {
                         () -> Localities.NONE,
                         Keyring.NONE,
                         ShardPrograms.BUILT_IN,
-                        _ -> false);
+                        (_, _) -> false);
         assertThat(new LogState(context, fresh.disk.recovered(r(1))).log.lastStamp())
                 .isEqualTo(splitAt);
     }

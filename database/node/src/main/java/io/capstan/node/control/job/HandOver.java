@@ -28,8 +28,16 @@ import java.util.function.Predicate;
 /// | `quorum` with `local_majority` | not safe if the silent ones are a majority in a region | must wait for it then |
 /// | `quorum` with majorities, of SQL or some gateways ([WeakerWrites]) | safe | safe |
 /// | any other `quorum` with majorities | not safe, because a request may ask for `one` | safe |
-final class HandOver {
+public final class HandOver {
     private HandOver() {}
+
+    /// Whether the replica on `leaving` may hold the only copy of a write. Its successor asks, with
+    /// the members that it knows. The answer depends on no job, because a change of members can
+    /// outlive its job or have none. Without the table's policy it is yes.
+    public static boolean mustHandOver(Catalog catalog, ShardDescriptor shard, NodeId leaving) {
+        return catalog.table(shard.table()).isEmpty()
+                || obstacle(catalog, shard, leaving, node -> !node.equals(leaving)).isPresent();
+    }
 
     /// Empty if it can.
     static Optional<Obstacle> obstacle(

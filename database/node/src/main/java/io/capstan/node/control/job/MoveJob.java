@@ -6,7 +6,6 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.id.ShardId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.request.AdminOperation.ChangeMembers;
@@ -79,22 +78,6 @@ public final class MoveJob implements JobKind {
         return Jobs.unfinished(catalog).stream()
                 .filter(job -> job.kind().equals(KIND) && to(job).equals(node))
                 .toList();
-    }
-
-    /// Whether the shard is leaving this node, which may hold the only copy of a write, and which
-    /// no operator has given up. The new replica asks, because it may find the node dead before the
-    /// runner does.
-    public static boolean mustHandOver(Catalog catalog, ShardId shard, NodeId node) {
-        boolean isMoving =
-                Jobs.on(catalog, shard)
-                        .filter(job -> job.kind().equals(KIND) && from(job).equals(node))
-                        .isPresent();
-        boolean isRemovedAlive = catalog.jobOn(node).filter(job -> !job.nodeLost()).isPresent();
-        return (isMoving || isRemovedAlive)
-                && catalog.shard(shard)
-                        .flatMap(row ->
-                                HandOver.obstacle(catalog, row, node, other -> !other.equals(node)))
-                        .isPresent();
     }
 
     /// What the target stores about a move to it; empty for nothing.

@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The state that all parts of a replica share, with the quorums of its members and its policy.
@@ -37,7 +37,7 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
 
     public final QuorumSizes sizes;
     public final LocalQuorums localQuorums;
-    public final Predicate<NodeId> mustHandOver;
+    private final BiPredicate<ShardDescriptor, NodeId> mustHandOver;
 
     /// The policy change that is altering the number of replicas, if any.
     public @Nullable PolicyChange resize;
@@ -84,6 +84,12 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
     /// Whether this replica stores hints for others.
     public boolean isSpare(ReplicaId replica) {
         return descriptor.configuration().isSpare(replica);
+    }
+
+    /// Whether this member is leaving, and may hold the only copy of a write.
+    public boolean mustHandOver(Member member) {
+        return !descriptor.configuration().voters().contains(member.replica())
+                && mustHandOver.test(descriptor, member.node());
     }
 
     /// The quorum rule for the current members.
