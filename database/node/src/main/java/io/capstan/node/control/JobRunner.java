@@ -140,7 +140,7 @@ public final class JobRunner implements CatalogActor {
         if (!hasWork()) return;
         Turn turn = new Turn(now, out);
         for (Job move : MoveJob.towards(catalog, self))
-            MoveJob.atTarget(catalog, move, disk).ifPresent(next -> steps.save(turn, next));
+            MoveJob.atTarget(catalog, move, disk, nodes).ifPresent(next -> steps.save(turn, next));
         leases.advance(turn, steps);
         if (leading) standstills.advance(turn, steps);
         long pauseNanos = (isBusy() ? PAUSE : LONG_PAUSE).toNanos();

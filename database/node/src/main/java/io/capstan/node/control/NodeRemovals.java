@@ -20,6 +20,7 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.control.job.HandOver;
 import io.capstan.node.control.job.JobContext;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.control.job.MoveJob;
@@ -102,7 +103,7 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
                             : leaving;
             if (leaderless && ReplicaMove.isWaitingForSuccessor(shard, from)) {
                 ask(turn, job, from, new Move(shard, from));
-                if (isDead(from) && !givesUp(job, from)) obstacle = waitingFor(from);
+                if (!givesUp(job, from)) obstacle = waitingFor(shard, from).orElse(obstacle);
             } else if (leaderless || !shard.configuration().isJoint()) {
                 toMove.computeIfAbsent(from, _ -> new ArrayList<>()).add(shard);
             }
@@ -137,6 +138,12 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
                 + (job.state() == Job.State.PAUSED
                         ? ", which is paused; run: capstan job resume " + job.id()
                         : "");
+    }
+
+    private Optional<String> waitingFor(ShardDescriptor shard, NodeId from) {
+        if (isDead(from)) return Optional.of(waitingFor(from));
+        return HandOver.awaitedNodes(catalog, shard, from, this::isDead)
+                .map(names -> "waiting for " + names + "; start or remove the nodes that are down");
     }
 
     private String waitingFor(NodeId node) {

@@ -5,11 +5,16 @@ import static io.capstan.node.host.JobCluster.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.Job.State;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.ControlJob;
+import io.capstan.core.request.AdminOperation.MoveReplica;
 import io.capstan.core.request.Outcome;
 import io.capstan.node.control.job.HealJob;
 import io.capstan.node.control.job.ReplicaMove;
+import io.capstan.node.harness.TestCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +32,17 @@ class HandOverTest {
         cluster.world.partition("n2");
         cluster.writeAtOne("n2");
         return cluster;
+    }
+
+    private static TestCluster atVersion(int version) {
+        var world = new TestCluster(3);
+        world.awaitCatalog();
+        world.run(Duration.ofSeconds(3));
+        var raise = new AdminOperation.RaiseVersion(version);
+        assertThat(world.client().administer(world.node("n1"), ShardId.NONE, raise))
+                .isInstanceOf(Outcome.Done.class);
+        world.run(Duration.ofSeconds(3));
+        return world;
     }
 
     /// A move's request that arrives after its job has ended has the same effect.
@@ -84,5 +100,37 @@ class HandOverTest {
         else cluster.set("healing.trust_write_quorum=on");
 
         awaitReplacement(cluster);
+    }
+
+    /// From cluster version 15 on, another node relays.
+    @ParameterizedTest
+    @ValueSource(strings = {QUORUM, MULTI_PRIMARY})
+    void aMoveNamesTheNodeThatOnlyItsTargetCannotReach(String options) {
+        var cluster = new JobCluster(atVersion(14), 4, options);
+        cluster.world.cut("n2", "n4");
+        Job move = cluster.start(new MoveReplica(SHARD, cluster.id("n2"), cluster.id("n4")));
+        cluster.world.run(Duration.ofSeconds(20));
+        Job waiting = cluster.now(move);
+        assertThat(waiting.detail()).startsWith("waiting for node n2, which n4 cannot reach");
+        cluster.world.run(Duration.ofSeconds(5));
+        assertThat(cluster.now(move)).isEqualTo(waiting);
+
+        cluster.world.repairLinks();
+
+        assertThat(cluster.awaitEnd(move).state()).isEqualTo(State.DONE);
+    }
+
+    @Test
+    void aRemovalNamesAnotherDeadNodeThatItWaitsFor() {
+        var cluster = new JobCluster(5, QUORUM + " write_quorum=one");
+        NodeId leaving = cluster.id("n2");
+        cluster.world.kill("n3");
+        cluster.world.run(Duration.ofSeconds(5));
+
+        cluster.ask(new AdminOperation.RemoveNode(leaving));
+        cluster.world.run(Duration.ofSeconds(10));
+
+        assertThat(cluster.catalog().jobOn(leaving).orElseThrow().detail())
+                .startsWith("waiting for node n3");
     }
 }

@@ -43,14 +43,20 @@ final class JobCluster {
     static final String RAFT = "replication=raft";
     static final String QUORUM = "replication=quorum conflict=lww";
 
-    final TestCluster world = TestCluster.atNewestVersion(3);
-    final TestClient client = world.client();
+    final TestCluster world;
+    final TestClient client;
     private final List<String> acknowledged = new ArrayList<>();
     private final TableId table;
     private int writes;
 
     /// The table is on the founders, and has one shard unless the options say otherwise.
     JobCluster(int nodes, String options) {
+        this(TestCluster.atNewestVersion(3), nodes, options);
+    }
+
+    JobCluster(TestCluster founders, int nodes, String options) {
+        world = founders;
+        client = world.client();
         table = client.createTable(node("n1"), "carts", policy(options));
         write(5);
         for (int i = 4; i <= nodes; i++) world.start("n" + i);

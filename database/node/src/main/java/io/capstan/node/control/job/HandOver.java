@@ -17,6 +17,8 @@ import io.capstan.node.catalog.Catalog;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Decides whether a replica can be given up without losing an acknowledged write, while some nodes
 /// are silent.
@@ -39,6 +41,17 @@ public final class HandOver {
                 || obstacle(catalog, shard, leaving, node -> !node.equals(leaving)).isPresent();
     }
 
+    /// The names of the dead nodes for which the successor of `leaving` waits; empty for none.
+    public static Optional<String> awaitedNodes(
+            Catalog catalog, ShardDescriptor shard, NodeId leaving, Predicate<NodeId> isDead) {
+        return obstacle(catalog, shard, leaving, isDead.negate())
+                .map(_ ->
+                        holders(shard)
+                                .filter(isDead)
+                                .map(node -> "node " + catalog.nameOf(node))
+                                .collect(Collectors.joining(" and ")));
+    }
+
     /// Empty if it can.
     static Optional<Obstacle> obstacle(
             Catalog catalog, ShardDescriptor shard, NodeId leaving, Predicate<NodeId> answers) {
@@ -53,7 +66,7 @@ public final class HandOver {
         if (!shard.holdsRowsOn(leaving)) return Optional.empty();
         TableEntry entry = catalog.table(shard.table()).orElseThrow();
         QuorumSizes sizes = new QuorumSizes(entry.policy());
-        long silent = silentHolders(shard, answers);
+        long silent = holders(shard).filter(answers.negate()).count();
         // A new replica takes over only after it has met every read quorum, write quorum and
         // majority.
         if (silent >= sizes.smallestQuorum(sizes.policy().replicas())
@@ -92,12 +105,9 @@ public final class HandOver {
     }
 
     /// A replica that is still catching up does not count as a holder.
-    private static long silentHolders(ShardDescriptor shard, Predicate<NodeId> answers) {
+    private static Stream<NodeId> holders(ShardDescriptor shard) {
         Configuration members = shard.configuration();
         SortedSet<ReplicaId> holders = members.isJoint() ? members.outgoing() : members.voters();
-        return holders.stream()
-                .flatMap(replica -> shard.nodeOf(replica).stream())
-                .filter(answers.negate())
-                .count();
+        return holders.stream().flatMap(replica -> shard.nodeOf(replica).stream());
     }
 }

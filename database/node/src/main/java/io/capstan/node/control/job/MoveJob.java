@@ -81,11 +81,12 @@ public final class MoveJob implements JobKind {
     }
 
     /// What the target stores about a move to it; empty for nothing.
-    public static Optional<Job> atTarget(Catalog catalog, Job job, TargetDisk disk) {
+    public static Optional<Job> atTarget(
+            Catalog catalog, Job job, TargetDisk disk, NodeWatch nodes) {
         boolean fillsWhilePaused = job.state() == Job.State.PAUSED && job.step() != OFFERED;
         if (job.state() != Job.State.RUNNING && !fillsWhilePaused) return Optional.empty();
         if (disk.isFull()) return Optional.of(withoutRoom(catalog, job, "is full"));
-        if (job.step() != OFFERED) return Optional.empty();
+        if (job.step() != OFFERED) return withNewNote(catalog, job, nodes);
         OptionalLong needed = disk.neededBytes(job);
         if (needed.isEmpty()) return Optional.empty();
         long free = disk.freeBytes();
@@ -96,6 +97,28 @@ public final class MoveJob implements JobKind {
                         + " free, and the shard has about "
                         + mebibytes(needed.getAsLong());
         return Optional.of(withoutRoom(catalog, job, lack));
+    }
+
+    private static Optional<Job> withNewNote(Catalog catalog, Job job, NodeWatch nodes) {
+        ShardDescriptor shard = catalog.shard(job.shards().getFirst()).orElse(null);
+        if (shard == null || !targetWritesNote(catalog, job, shard)) return Optional.empty();
+        String reason =
+                ", which "
+                        + catalog.nameOf(to(job))
+                        + " cannot reach; repair the network between them, or cancel the job";
+        String note =
+                HandOver.awaitedNodes(catalog, shard, from(job), nodes::isDead)
+                        .map(names -> "waiting for " + names + reason)
+                        .orElse("");
+        return note.equals(job.detail()) ? Optional.empty() : Optional.of(job.withDetail(note));
+    }
+
+    /// A leaderless replica fetches the rows itself, so only its node knows whom it cannot reach.
+    /// A runner of release 0.4 erases the note, and the target then writes it again.
+    private static boolean targetWritesNote(Catalog catalog, Job job, ShardDescriptor shard) {
+        return job.state() == Job.State.RUNNING
+                && catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS)
+                && ReplicaMove.isWaitingForSuccessor(shard, from(job));
     }
 
     private static Job withoutRoom(Catalog catalog, Job job, String lack) {
@@ -162,6 +185,7 @@ public final class MoveJob implements JobKind {
         Optional<String> failure = failure(job, shard, context);
         if (failure.isPresent()) return JobStep.save(job.failing(failure.get()));
         if (job.step() == OFFERED && !to(job).isNone()) return new JobStep.Wait("");
+        if (targetWritesNote(catalog, job, shard)) return new JobStep.Wait(job.note());
         boolean hopeless = servesRemoval(job, catalog) && hasStalled(job, context);
         return change(shard, from(job), to(job), hopeless, catalog)
                 .<JobStep>map(change -> new JobStep.Call(shard, change))
