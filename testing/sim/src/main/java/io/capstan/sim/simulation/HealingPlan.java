@@ -39,8 +39,8 @@ public record HealingPlan() implements WorkloadPlan {
         return table.has(Trait.ONE_ORDER) && table.isLinearizable();
     }
 
-    /// A write at `one` survives no loss of data, and no member change by hand. Learners that a
-    /// fault adds would look like those that a job has left behind.
+    /// A write at `one` survives no loss of data. Learners that a fault adds would look like those
+    /// that a job has left behind.
     @Override
     public boolean tolerates(FaultKind kind) {
         return new NodesPlan().tolerates(kind) && kind != FaultKind.ISOLATE_LEADER_AND_LEARNERS;

@@ -3,6 +3,8 @@ package io.capstan.sim.simulation;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
@@ -55,7 +57,7 @@ final class NodeOutages {
     private Runnable endOutage = () -> {};
     private long lastJobBeforeOutage;
 
-    /// `writesAtOne`: a move by command may lose such a write, so there is none then.
+    /// `writesAtOne`: whether a node that is cut off may come to hold the only copy of a write.
     NodeOutages(
             ExternalWorkload.Run run,
             ClusterAdmin admin,
@@ -126,9 +128,10 @@ final class NodeOutages {
 
     private void disturb(Catalog catalog) {
         SimNode node = random.pick(world.nodes());
-        if (world.now() >= outageEndNanos && random.chance(0.1))
+        if (world.now() >= outageEndNanos && random.chance(0.1)) {
             cutOff(node, random.between(4, 12) * SECOND);
-        if (writesAtOne) return;
+            if (writesAtOne) replaceLeaderlessReplicas(catalog, node.id());
+        }
         ShardDescriptor shard = random.pick(List.copyOf(catalog.shards()));
         List<Job> jobs = Jobs.unfinished(catalog);
         if (!jobs.isEmpty() && random.chance(0.3))
@@ -142,6 +145,20 @@ final class NodeOutages {
                             shard.shard(), random.pick(shard.members()).node(), node.id()));
         else if (random.chance(0.1)) request(new AdminOperation.DrainNode(node.id()));
         else if (random.chance(0.2)) request(new AdminOperation.UndrainNode(node.id()));
+    }
+
+    /// Without a job, so that no runner takes the change back before the new replica acts.
+    private void replaceLeaderlessReplicas(Catalog catalog, NodeId node) {
+        for (ShardDescriptor shard : NodeStates.shardsOn(catalog, node)) {
+            List<NodeId> free =
+                    NodeStates.takers(catalog).stream()
+                            .filter(other -> shard.replicaOn(other).isEmpty())
+                            .toList();
+            if (!catalog.lacks(shard, Trait.ONE_ORDER)
+                    || shard.configuration().isJoint()
+                    || free.isEmpty()) continue;
+            admin.replaceVoter(shard, shard.replicaOn(node).orElseThrow(), random.pick(free));
+        }
     }
 
     private void cutOff(SimNode node, long nanos) {
