@@ -2,18 +2,19 @@
 # Measures all published figures on this commit, and writes them into docs/reference/benchmarks.md, its chart and the README.
 #   scripts/bench/publish.sh
 # It runs the command in each comment `<!-- measured: COMMAND -->` of the page, and puts its table after the comment.
-# It needs an idle machine. Nothing is written unless every command succeeds.
+# It needs an idle machine, for about an hour. Nothing is written unless every command succeeds. After a failure, another run on the
+# same commit keeps the finished tables, which are in .capstan/benchmarks.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 page=docs/reference/benchmarks.md
 
-git diff --quiet HEAD || { echo "commit your changes first: the page names the commit that it measures" >&2 && exit 1; }
+git diff --quiet HEAD -- . ":!$page" || { echo "commit your changes first: the page names the commit that it measures" >&2 && exit 1; }
 for program in pgbench sysbench etcd h2load; do
     command -v $program >/dev/null ||
         { echo "$program is missing; on Debian: apt-get install postgresql sysbench etcd-server nghttp2-client" >&2 && exit 1; }
 done
-results=$(mktemp -d)
-trap 'rm -rf "$results"' EXIT
+results=.capstan/benchmarks/$(git rev-parse --short HEAD)
+mkdir -p "$results"
 export CAPSTAN_JAVA_OPTS=' ' # not empty, or the scripts would choose a heap
 
 # Replaces what lies between this comment and the next `<!-- end -->` by the content of a file.
@@ -35,8 +36,12 @@ summary() { # WORK PEER PATTERN
 cp $page "$results/page"
 while read -r command <&3; do
     echo "== $command"
-    $command | tee "$results/output"
-    { printf '```sh\n%s\n```\n\n' "$command" && grep '^|' "$results/output"; } >"$results/table"
+    output=$results/output-$(cksum <<<"$command" | cut -d' ' -f1)
+    if [ ! -e "$output" ]; then
+        $command | tee "$results/unfinished"
+        mv "$results/unfinished" "$output"
+    fi
+    { printf '```sh\n%s\n```\n\n' "$command" && grep '^|' "$output"; } >"$results/table"
     fill "$results/page" "measured: $command" "$results/table"
 done 3< <(sed -n 's/^<!-- measured: \(.*\) -->$/\1/p' $page)
 
@@ -61,3 +66,4 @@ fill "$results/page" machine "$results/machine"
 awk -f scripts/bench/chart.awk "$results/summary" >docs/images/benchmarks.svg
 cp "$results/page" $page
 fill README.md speed "$results/summary"
+rm -r "$results"
