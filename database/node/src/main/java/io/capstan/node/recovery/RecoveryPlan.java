@@ -10,7 +10,6 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
@@ -25,7 +24,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -162,13 +160,7 @@ final class RecoveryPlan {
                     && (nodes.size() == survivors.size()
                             || !ReplicaReplacer.mayHoldLastCopy(
                                     shard, old, member -> !nodes.contains(member.node())));
-        Guarantees table = old.guarantees(shard.table()).orElse(null);
-        if (table == null) return shard.hasMajority(nodes::contains);
-        Optional<Bytes> epochRow = old.row(EpochRows.key(shard.shard()));
-        for (Member member : shard.members())
-            if (epochRow.isPresent() && !table.rules().mayLead(member.replica(), epochRow.get()))
-                nodes.remove(member.node());
-        return table.rules().canChangeMembers(table.policy(), shard, nodes::contains);
+        return EpochRows.canChangeMembers(old, shard, nodes::contains);
     }
 
     private void recover(TableEntry table, ShardChoice choice, CatalogRewrite rewrite) {

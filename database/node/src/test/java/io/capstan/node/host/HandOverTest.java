@@ -16,12 +16,14 @@ import io.capstan.node.control.job.HealJob;
 import io.capstan.node.control.job.ReplicaMove;
 import io.capstan.node.harness.TestCluster;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A replica of a leaderless table leaves only with its writes, whoever has begun the change.
+/// A replica leaves only with its writes, whoever has begun the change.
 @Tag("slow")
 class HandOverTest {
     private static final String MULTI_PRIMARY = "replication=multi_primary conflict=lww";
@@ -118,6 +120,25 @@ class HandOverTest {
         cluster.world.repairLinks();
 
         assertThat(cluster.awaitEnd(move).state()).isEqualTo(State.DONE);
+    }
+
+    @Test
+    void healingAsksForADecisionIfOnlyTheDeadPrimaryIsInSync() {
+        var cluster = new JobCluster(4, "replication=primary_backup replicas=2 min_in_sync=1");
+        String primary = cluster.world.leaderOf(SHARD);
+        List<String> backups = new ArrayList<>(cluster.holders(SHARD));
+        backups.remove(primary);
+        cluster.world.kill(backups.getFirst());
+        cluster.world.run(Duration.ofSeconds(10));
+        cluster.write(1);
+        cluster.world.kill(primary);
+        cluster.world.start(backups.getFirst());
+        cluster.world.run(Duration.ofSeconds(10));
+
+        cluster.set("healing=on node.replace_after=5s");
+
+        assertThat(cluster.awaitJob(HealJob.KIND, Job::needsDecision).detail())
+                .contains("table 'carts' has a shard without a quorum");
     }
 
     @Test

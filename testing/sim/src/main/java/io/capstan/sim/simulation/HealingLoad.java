@@ -25,8 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Clients that write each key once, to a table with a log and to a quorum table with majorities.
-/// In half of the runs they ask for only one replica of the latter, so a replica of it must
-/// not be replaced while it is silent.
+/// In half of the runs they ask for only one replica of the latter, so a replica of it must not be
+/// replaced while it is silent.
 ///
 /// Law: in the end the tables have every acknowledged write.
 final class HealingLoad implements ClientLoad {

@@ -190,14 +190,20 @@ final class NodeOutages {
         boolean mayAsk =
                 writesAtOne
                         || shardsOfTables(catalog).stream()
-                                .anyMatch(
-                                        shard -> replicas(catalog, shard) == world.nodes().size());
+                                .anyMatch(shard -> mayBeIrreplaceable(catalog, shard));
         if (Jobs.ofKind(catalog, HealJob.KIND).stream()
                 .filter(job -> job.id() > lastJobBeforeOutage)
                 .noneMatch(job -> job.state() == Job.State.DONE || (mayAsk && job.needsDecision())))
             return;
         endOutage.run();
         phase = Phase.RETURNING;
+    }
+
+    /// No node is free, or a primary may be the only replica in sync.
+    private boolean mayBeIrreplaceable(Catalog catalog, ShardDescriptor shard) {
+        return replicas(catalog, shard) == world.nodes().size()
+                || (catalog.has(shard, Trait.EPOCHS)
+                        && catalog.guarantees(shard.table()).orElseThrow().writeQuorum() == 1);
     }
 
     private void finish(Catalog catalog) {

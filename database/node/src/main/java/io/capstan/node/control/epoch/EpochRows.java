@@ -3,11 +3,17 @@ package io.capstan.node.control.epoch;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Follows the rows `epoch/` and a shard's id in eight bytes, in a node's catalog.
 public final class EpochRows {
@@ -22,6 +28,24 @@ public final class EpochRows {
 
     public static Bytes key(ShardId shard) {
         return PREFIX.concat(Bytes.ofLong(shard.value()));
+    }
+
+    /// Whether the replicas on these nodes can add and remove members of a shard with a log. One
+    /// that its epoch row does not allow to lead, because it lacks writes, is no help.
+    public static boolean canChangeMembers(
+            Catalog catalog, ShardDescriptor shard, Predicate<NodeId> up) {
+        Guarantees table = catalog.guarantees(shard.table()).orElse(null);
+        if (table == null) return shard.hasMajority(up);
+        Optional<Bytes> row = catalog.row(key(shard.shard()));
+        List<NodeId> behind =
+                shard.members().stream()
+                        .filter(member ->
+                                row.isPresent()
+                                        && !table.rules().mayLead(member.replica(), row.get()))
+                        .map(Member::node)
+                        .toList();
+        return table.rules()
+                .canChangeMembers(table.policy(), shard, up.and(node -> !behind.contains(node)));
     }
 
     static ShardId shardOf(Bytes key) {

@@ -14,6 +14,7 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.epoch.EpochRows;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
@@ -57,7 +58,7 @@ public final class HandOver {
             Catalog catalog, ShardDescriptor shard, NodeId leaving, Predicate<NodeId> answers) {
         String table = "table '" + Jobs.tableName(catalog, shard) + "'";
         if (!catalog.lacks(shard, Trait.ONE_ORDER))
-            return canChangeMembers(catalog, shard, answers)
+            return EpochRows.canChangeMembers(catalog, shard, answers)
                     ? Optional.empty()
                     : Optional.of(
                             new Obstacle(
@@ -95,13 +96,6 @@ public final class HandOver {
                                     + table
                                     + " that asked for fewer replicas than its write_quorum"));
         return Optional.empty();
-    }
-
-    private static boolean canChangeMembers(
-            Catalog catalog, ShardDescriptor shard, Predicate<NodeId> answers) {
-        return catalog.guarantees(shard.table())
-                .map(table -> table.rules().canChangeMembers(table.policy(), shard, answers))
-                .orElseGet(() -> shard.hasMajority(answers));
     }
 
     /// A replica that is still catching up does not count as a holder.

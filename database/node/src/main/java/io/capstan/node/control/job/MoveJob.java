@@ -113,8 +113,8 @@ public final class MoveJob implements JobKind {
         return note.equals(job.detail()) ? Optional.empty() : Optional.of(job.withDetail(note));
     }
 
-    /// A leaderless replica fetches the rows itself, so only its node knows whom it cannot reach.
-    /// A runner of release 0.4 erases the note, and the target then writes it again.
+    /// A leaderless replica fetches the rows itself, so only its node knows whom it cannot reach. A
+    /// runner of release 0.4 erases the note, and the target then writes it again.
     private static boolean targetWritesNote(Catalog catalog, Job job, ShardDescriptor shard) {
         return job.state() == Job.State.RUNNING
                 && catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS)
