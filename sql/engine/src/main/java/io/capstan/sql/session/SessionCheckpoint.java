@@ -2,6 +2,7 @@ package io.capstan.sql.session;
 
 import io.capstan.sql.function.SeededRandom;
 import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.table.statistics.PendingStatistics;
 import io.capstan.sql.table.transaction.CurrentValues;
 import io.capstan.sql.table.write.DeferredChecks;
 
@@ -9,7 +10,7 @@ import io.capstan.sql.table.write.DeferredChecks;
 ///
 /// | state | [#rollBack]: a savepoint or an exception block | [#undoAttempt]: a repeated statement |
 /// | --- | --- | --- |
-/// | settings, deferred checks and triggers, notifications, changes of roles, new cursors | taken back | taken back |
+/// | settings, deferred checks and triggers, notifications, changes of roles, new cursors, counts of changed rows | taken back | taken back |
 /// | `currval`, `lastval`, the seed of `random`, the session's advisory locks | stay, as in PostgreSQL | taken back |
 /// | notices | stay | are not sent twice |
 ///
@@ -20,6 +21,7 @@ final class SessionCheckpoint {
     private final Settings.Snapshot settings;
     private final DeferredChecks.Savepoint checks;
     private final long cursors;
+    private final PendingStatistics statistics;
     private final CurrentValues sequences;
     private final SeededRandom.State random;
     private final int advisoryLocks;
@@ -32,6 +34,7 @@ final class SessionCheckpoint {
         settings = context.settings().snapshot();
         checks = state.deferredChecks().savepoint();
         cursors = state.cursors().savepoint();
+        statistics = context.statistics().savepoint();
         sequences = context.sequencesOnLoop().current();
         random = context.functions().seededRandom().state();
         advisoryLocks = state.advisoryLocks().takenInStatement();
@@ -45,6 +48,7 @@ final class SessionCheckpoint {
     void rollBack() {
         context.state().cursors().rollbackTo(cursors);
         context.state().deferredChecks().rollbackTo(checks);
+        context.statistics().rollbackTo(statistics);
         if (!settings.equals(context.settings().snapshot())) context.settings().restore(settings);
     }
 

@@ -55,6 +55,24 @@ class SampledStatisticsTest {
     }
 
     @Test
+    void changesThatWereUndoneDoNotCount() {
+        db.execute("begin; delete from t where id <= 100; savepoint s");
+        db.execute("delete from t where id <= 2000; rollback to s");
+        db.execute(
+                "do $$ begin delete from t where id <= 1000; raise 'undo'; exception when others then end $$");
+        db.execute("commit");
+        db.execute("analyze t");
+        assertThat(number("reltuples from pg_class where relname = 't'")).isEqualTo(ROWS - 100);
+    }
+
+    @Test
+    void anAnalysisOfRowsThatWereUndoneIsNotPublished() {
+        db.execute("begin; savepoint s; delete from t where id <= 2000; analyze t");
+        db.execute("rollback to s; commit");
+        assertThat(number("reltuples from pg_class where relname = 't'")).isEqualTo(ROWS);
+    }
+
+    @Test
     void appendedRowsJoinTheRanges() {
         db.execute(insert("2000000000", ROWS / 4));
         assertThat(rowsReadBy(() -> db.execute("analyze t"))).isLessThan(ROWS * 2 / 3);

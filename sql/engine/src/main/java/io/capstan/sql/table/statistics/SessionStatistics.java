@@ -23,10 +23,9 @@ public final class SessionStatistics {
     private final Database database;
     private final StatisticsCache cache;
     private final DatabaseCounters counters;
-    private final Map<Integer, Changes> uncommitted = new LinkedHashMap<>();
-    private final Map<Integer, Analysis> unpublished = new LinkedHashMap<>();
-
     private final Map<Integer, TableStatistics> ofTemporary = new LinkedHashMap<>();
+    private final PendingStatistics nothing = new PendingStatistics().share();
+    private PendingStatistics pending = nothing;
 
     public SessionStatistics(Database database, StatisticsCache cache, DatabaseCounters counters) {
         this.counters = counters;
@@ -49,7 +48,15 @@ public final class SessionStatistics {
         if (changed > Math.abs(added))
             counters.add(DatabaseCounters.Counter.UPDATED_ROWS, changed - Math.abs(added));
         if (!table.storage().isKeyValueTable() && !table.storage().isTemporary())
-            uncommitted.merge(table.oid(), new Changes(changed, added), Changes::plus);
+            pending = pending.with(table.oid(), new Changes(changed, added));
+    }
+
+    public PendingStatistics savepoint() {
+        return pending.share();
+    }
+
+    public void rollbackTo(PendingStatistics savepoint) {
+        pending = savepoint;
     }
 
     /// For the planner. It may cost a round trip.
@@ -57,8 +64,8 @@ public final class SessionStatistics {
         if (table.storage().isTemporary())
             return ofTemporary.getOrDefault(table.oid(), TableStatistics.UNKNOWN);
         if (table.storage().isKeyValueTable()) return TableStatistics.UNKNOWN;
-        long ownRows = uncommitted.getOrDefault(table.oid(), Changes.NONE).addedRows();
-        Analysis own = unpublished.get(table.oid());
+        long ownRows = pending.changes.getOrDefault(table.oid(), Changes.NONE).addedRows();
+        Analysis own = pending.analyses.get(table.oid());
         return own != null && own.table().storage().id() == table.storage().id()
                 ? own.statistics().plus(ownRows)
                 : cached(table.oid()).current(table, ownRows, database);
@@ -70,15 +77,14 @@ public final class SessionStatistics {
         if (table.storage().isTemporary()) return analyzeTemporary(table, transaction);
         CachedStatistics cached = cached(table.oid());
         boolean hasOwnRows =
-                uncommitted.containsKey(table.oid())
-                        || unpublished.containsKey(table.oid())
+                pending.concerns(table.oid())
                         || !StoredStatistics.hasRowsOf(database.cachedCatalog(), table);
         var analyzer = new TableAnalyzer(table, cached.unreported(), false, database);
         Analysis analysis =
                 hasOwnRows
                         ? analyzer.readAll(transaction.rows(table))
                         : analyzer.readCommitted(cached);
-        if (hasOwnRows) keepForCommit(analysis);
+        if (hasOwnRows) pending = pending.with(analysis);
         else analysis.publish(database, cached);
         return analysis.statistics().rows() + " rows, " + analysis.sampledRows() + " in sample";
     }
@@ -94,12 +100,7 @@ public final class SessionStatistics {
     public void endLoad(TableDefinition table, TablePass pass) {
         if (!pass.isLarge()) return;
         Changes includes = cached(table.oid()).unreported();
-        keepForCommit(new TableAnalyzer(table, includes, true, database).finish(pass));
-    }
-
-    private void keepForCommit(Analysis analysis) {
-        uncommitted.remove(analysis.table().oid());
-        unpublished.put(analysis.table().oid(), analysis);
+        pending = pending.with(new TableAnalyzer(table, includes, true, database).finish(pass));
     }
 
     private String analyzeTemporary(TableDefinition table, SqlTransaction transaction) {
@@ -121,7 +122,7 @@ public final class SessionStatistics {
                     Changes unreported = cache.unreported(database.name(), oid);
                     all.put(oid, StatisticsSummary.decode(row).plus(unreported));
                 });
-        unpublished.forEach((oid, own) ->
+        pending.analyses.forEach((oid, own) ->
                 all.put(oid, all.getOrDefault(oid, StatisticsSummary.NONE).after(own)));
         return all;
     }
@@ -132,7 +133,7 @@ public final class SessionStatistics {
         new StoredStatistics(database)
                 .readAll(StoredStatistics.Part.COLUMNS, level)
                 .forEach((oid, row) -> all.put(oid, ColumnStatisticsCodec.decode(row)));
-        unpublished.forEach((oid, own) -> all.put(oid, own.statistics().columns()));
+        pending.analyses.forEach((oid, own) -> all.put(oid, own.statistics().columns()));
         return all;
     }
 
@@ -144,18 +145,16 @@ public final class SessionStatistics {
     }
 
     public boolean waitsAtCommit() {
-        return !unpublished.isEmpty();
+        return !pending.analyses.isEmpty();
     }
 
     /// Never fails. It waits for the store only if the transaction has analyzed its own rows.
     public void endTransaction(boolean committed) {
-        if (uncommitted.isEmpty() && unpublished.isEmpty()) return;
-        if (committed) {
-            unpublished.values().forEach(this::publish);
-            uncommitted.forEach((oid, changes) -> cached(oid).count(changes));
+        if (committed && !pending.isEmpty()) {
+            pending.analyses.values().forEach(this::publish);
+            pending.changes.forEach((oid, changes) -> cached(oid).count(changes));
         }
-        uncommitted.clear();
-        unpublished.clear();
+        pending = nothing;
     }
 
     private void publish(Analysis analysis) {
