@@ -182,6 +182,20 @@ class AvailableBlocksTest extends AvailableCases {
     }
 
     @Test
+    void aRowLockIsRefusedHoweverItsTransactionBegan() {
+        create("a int", "", "create table orders (id int primary key)", "create view v as table t");
+        run(here, "insert into t values (1, 0)", "insert into orders values (1)");
+        assertFails("0A000", "table t for share");
+        assertFails("0A000", "table v for update");
+        assertFails("0A000", "do $$begin perform from t for update; update t set a = 1; end$$");
+        assertFails(
+                "0A000",
+                "update t set a = 1 where id = (select id from t limit 1 for update skip locked)");
+        assertThat(rows(here, "select a from t join orders using (id) for update of orders"))
+                .isEqualTo("0");
+    }
+
+    @Test
     void whatNeedsOneOrderIsRefused() {
         create("n int, a int", ", counters = n");
         assertFails("0A000", "create unique index on t (a)");

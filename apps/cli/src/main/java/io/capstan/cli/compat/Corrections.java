@@ -38,6 +38,9 @@ public final class Corrections {
                             "40001 for a statement that cannot be repeated, and for ON CONFLICT DO NOTHING after its duplicate was deleted",
                             Corrections::hasTables),
                     new Correction(
+                            "FOR UPDATE and FOR SHARE of a table without transactions or compare-and-set are refused outside a block too",
+                            Corrections::hasTablesWithoutLocks),
+                    new Correction(
                             "a commit fails after functions have written for rows that no cursor has fetched",
                             Corrections::hasVolatileRoutines),
                     new Correction(
@@ -149,6 +152,12 @@ public final class Corrections {
 
     private static boolean hasTables(SqlCatalog catalog) {
         return !catalog.tables().isEmpty();
+    }
+
+    private static boolean hasTablesWithoutLocks(SqlCatalog catalog) {
+        return catalog.tables().stream()
+                .map(table -> table.storage().keyspace())
+                .anyMatch(keyspace -> !keyspace.transactional() && !keyspace.conditional());
     }
 
     private static boolean isOf(TableEntry table, GatewayKind gateway) {

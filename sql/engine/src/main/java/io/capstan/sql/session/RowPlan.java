@@ -17,6 +17,7 @@ import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
@@ -337,7 +338,7 @@ final class RowPlan implements Plan {
         if (context.database().temporary().hasLostAny()) requireNoLostObject();
         if (readOids == null) readOids = TableContext.onlyRead(bound.needs());
         transaction.readTables().lock(readOids);
-        if (bound.locksRows() && context.state().isInBlock()) requireLockableTables();
+        if (bound.locksRows()) requireLockableTables();
         if (!onlyReads()) context.allowStaging();
         if (othersMayWrite) {
             context.view().freeze(context.memory());
@@ -385,15 +386,21 @@ final class RowPlan implements Plan {
         return all;
     }
 
-    /// The rest of the block would rely on a lock that does not exist.
+    /// The rest of the transaction would rely on a lock that does not exist. Outside a block,
+    /// compare-and-set protects a row in its place: the write follows at once, and fails if the row
+    /// has changed.
     private void requireLockableTables() {
-        for (Relation relation : bound.relations())
-            if (relation instanceof StoredTable table
-                    && !table.definition().storage().keyspace().transactional())
-                throw SqlException.unsupported(
-                        "locking rows in a query on non-transactional table \""
-                                + table.name()
-                                + "\"");
+        boolean inBlock = context.state().isInBlock();
+        for (Relation relation : inBlock ? bound.relations() : bound.lockedTables()) {
+            if (!(relation instanceof StoredTable table)) continue;
+            Keyspace keyspace = table.definition().storage().keyspace();
+            if (keyspace.transactional() || (keyspace.conditional() && !inBlock)) continue;
+            throw SqlException.unsupported(
+                            "locking rows in a query on non-transactional table \""
+                                    + table.name()
+                                    + "\"")
+                    .withDetail("The table has no locks, so other writers would not wait.");
+        }
     }
 
     /// Whether the statistics of its tables have changed so much that it should be planned again.

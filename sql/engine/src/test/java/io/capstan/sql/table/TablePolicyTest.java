@@ -99,6 +99,7 @@ class TablePolicyTest {
                                 "create index on q (n)",
                                 "alter table q add check (n > 0)",
                                 "create table c (q int references q)",
+                                "table q for update",
                                 "begin; table q for update"))
                 .allSatisfy(sql -> assertThat(db.outcome(sql)).isEqualTo("0A000"));
         assertThat(db.connect().rows("table q order by id")).containsExactly("1|5", "2|3");
@@ -112,6 +113,7 @@ class TablePolicyTest {
                         () -> db.connect().execute("update q set n = n + 10 where id = 1"));
         assertThat(db.rows("update q set n = n + 1 where id = 1 returning n"))
                 .containsExactly("11");
+        assertThat(db.rows("select n from q where id = 1 for update")).containsExactly("11");
     }
 
     @Test

@@ -66,6 +66,7 @@ final class BindingState {
     private final Namespace namespace;
     private final List<SlotValue> references = new ArrayList<>();
     private final Map<Integer, Relation> relations = new LinkedHashMap<>();
+    private final List<Relation> lockedTables = new ArrayList<>();
     private final Map<Integer, Integer> virtualTableSlots = new LinkedHashMap<>();
     final WritesInWith modifications = new WritesInWith();
     private final Map<Integer, Relation> namedRelations = new LinkedHashMap<>();
@@ -89,7 +90,6 @@ final class BindingState {
     private int tables;
     private int depth;
     private int nodes;
-    private boolean locksRows;
     private @Nullable Variables variables;
     private @Nullable Scope scopeOfVariables;
     private CalledFunctions called = CalledFunctions.NONE;
@@ -430,8 +430,8 @@ final class BindingState {
     }
 
     /// A lock is an effect, and may return a newer row, so it counts as a volatile call.
-    void noteRowLock() {
-        locksRows = true;
+    void noteRowLock(Relation table) {
+        lockedTables.add(table);
         noteVolatileCall();
     }
 
@@ -473,7 +473,7 @@ final class BindingState {
         return new BoundStatement(
                 parameters.finish(),
                 List.copyOf(relations.values()),
-                locksRows,
+                List.copyOf(lockedTables),
                 volatileCalls > 0,
                 modifications,
                 slots.count(),

@@ -24,7 +24,7 @@ public final class BoundStatement {
     private final List<PolicyBinder.Key> policyKeys;
     private final List<SqlType> parameterTypes;
     private final List<Relation> relations;
-    private final boolean locksRows;
+    private final List<Relation> lockedTables;
     private final boolean isVolatile;
     private final boolean namesUserTypes;
     private final WritesInWith modifications;
@@ -37,7 +37,7 @@ public final class BoundStatement {
     BoundStatement(
             List<SqlType> parameterTypes,
             List<Relation> relations,
-            boolean locksRows,
+            List<Relation> lockedTables,
             boolean isVolatile,
             WritesInWith modifications,
             int slotCount,
@@ -61,7 +61,7 @@ public final class BoundStatement {
         this.policyKeys = policyKeys;
         this.parameterTypes = parameterTypes;
         this.relations = relations;
-        this.locksRows = locksRows;
+        this.lockedTables = lockedTables;
         this.isVolatile = isVolatile;
         this.modifications = modifications;
         this.slotCount = slotCount;
@@ -86,7 +86,12 @@ public final class BoundStatement {
 
     /// Whether it contains FOR UPDATE or FOR SHARE.
     public boolean locksRows() {
-        return locksRows;
+        return !lockedTables.isEmpty();
+    }
+
+    /// The tables to which FOR UPDATE or FOR SHARE applies.
+    public List<Relation> lockedTables() {
+        return lockedTables;
     }
 
     /// Whether it calls a volatile function or locks rows.

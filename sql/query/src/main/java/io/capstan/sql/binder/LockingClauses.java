@@ -55,7 +55,7 @@ final class LockingClauses {
                     case NOWAIT -> RowLock.WaitPolicy.NOWAIT;
                 };
         table.primaryKey().forEach(state::use);
-        state.noteRowLock();
+        state.noteRowLock(table.table());
         if (policy == RowLock.WaitPolicy.WAIT) state.modifications.noteWaitingLock(table.table());
 
         locks.add(new LogicalQuery.TableLock(table, new RowLock(exclusive, concernsKey, policy)));
