@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// The event loops of one node, one thread each. The first runs the host's turns. Connections to
-/// clients and peers are spread over the others. A second loop alone serves only SQL's sessions, so
-/// that frames reach the host without changing threads. With one loop, that serves them all.
+/// clients and peers are spread over the others. A [SecondLoop] alone serves only SQL's sessions,
+/// so that frames reach the host without changing threads. With one loop, that serves them all.
 public final class EventLoops implements AutoCloseable {
 
     public static final int MAX = 16;
@@ -34,7 +34,13 @@ public final class EventLoops implements AutoCloseable {
     EventLoops(Transport transport, String node, int number) {
         this.transport = transport;
         hostGroup = transport.group("capstan-" + node, 1);
-        sessions = number == 1 ? hostGroup : transport.group("capstan-net-" + node, number - 1);
+        String others = "capstan-net-" + node;
+        sessions =
+                switch (number) {
+                    case 1 -> hostGroup;
+                    case 2 -> transport.secondLoop(others, hostGroup);
+                    default -> transport.group(others, number - 1);
+                };
         connections = number < MIN_TO_SHARE_TURNS ? hostGroup : sessions;
         System.Logger log = System.getLogger("capstan." + node);
         stalls =

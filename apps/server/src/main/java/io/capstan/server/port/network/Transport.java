@@ -15,6 +15,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /// The network threads of a process. Its nodes share one thread for liveness messages, so that they
@@ -50,17 +51,21 @@ public final class Transport implements AutoCloseable {
         return group(name, threads, SlowCores.of(handlers));
     }
 
+    EventLoopGroup secondLoop(String name, EventLoopGroup host) {
+        return new SecondLoop(threadsNamed(name), SlowCores.of(handlers), host);
+    }
+
     private static EventLoopGroup group(String name, int threads, IoHandlerFactory handlers) {
-        return new MultiThreadIoEventLoopGroup(
-                threads,
-                new DefaultThreadFactory(name, true) {
-                    @Override
-                    protected Thread newThread(Runnable task, String threadName) {
-                        return new FastThreadLocalThread(
-                                threadGroup, task, threadName, STACK_BYTES);
-                    }
-                },
-                handlers);
+        return new MultiThreadIoEventLoopGroup(threads, threadsNamed(name), handlers);
+    }
+
+    private static ThreadFactory threadsNamed(String name) {
+        return new DefaultThreadFactory(name, true) {
+            @Override
+            protected Thread newThread(Runnable task, String threadName) {
+                return new FastThreadLocalThread(threadGroup, task, threadName, STACK_BYTES);
+            }
+        };
     }
 
     /// Creates 1 to [EventLoops#MAX] event loops for the node of this name. Close them before this
