@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 /// Runs tasks after a delay, outside any event loop. Long delays are rounded up so that tasks share
 /// a timer: each transaction with a lock has one, and each timer wakes a thread twice.
 final class SharedTimers {
-    private static final long TICK_NANOS = Duration.ofMillis(10).toNanos();
-    private static final long MIN_ROUNDED_NANOS = 20 * TICK_NANOS;
+    private static final long TICK_NANOS = Duration.ofMillis(25).toNanos();
+    private static final long MIN_ROUNDED_NANOS = 8 * TICK_NANOS;
 
     private final Map<Long, CompletableFuture<Boolean>> ticks = new ConcurrentHashMap<>();
 
