@@ -240,7 +240,9 @@ public final class BufferedStore implements KvStore {
 
         @Override
         public Cursor scanVersions(Bytes from, Bytes until) {
-            return now().scanVersions(from, until);
+            boolean isBuffered = buffer.mayChangeRow(from);
+            for (WriteBuffer full : queue.newestFirst()) isBuffered |= full.mayChangeRow(from);
+            return (isBuffered ? now() : stored).scanVersions(from, until);
         }
     }
 }

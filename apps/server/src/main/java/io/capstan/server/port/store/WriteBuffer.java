@@ -10,12 +10,13 @@ import java.util.List;
 /// A write only appends. A read first sorts what was appended since the last read into a *run*, and
 /// merges runs of similar size. For example, 100 new changes and runs of 150, 400 and 5,000 give
 /// runs of 650 and 5,000. So a read searches only a few runs, and loads without reads need no
-/// index.
+/// index. A lookup of one row first asks a [StemFilter], and mostly needs no run.
 ///
 /// Only the host's loop appends; between two appends, several loops may read. Another thread gets
 /// [#changes] after the last append.
 final class WriteBuffer {
     private final PackedChanges changes = new PackedChanges();
+    private final StemFilter stems = new StemFilter(changes);
 
     /// The oldest first; each is more than twice as large as the next.
     private final List<SortedChanges> runs = new ArrayList<>();
@@ -70,6 +71,11 @@ final class WriteBuffer {
 
     long bytes() {
         return changes.bytes();
+    }
+
+    /// False only if it has no version of the row with this key's stem, and deletes none.
+    boolean mayChangeRow(Bytes key) {
+        return !deletedRanges.isEmpty() || stems.mayContain(key);
     }
 
     /// Adds its runs to `newestFirst`.

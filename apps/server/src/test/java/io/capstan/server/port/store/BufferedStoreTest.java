@@ -82,6 +82,34 @@ class BufferedStoreTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void aLookupFindsTheVersionsOfItsRowInAllBuffers(long seed) {
+        Randomness random = new Randomness(seed);
+        nextResult = () -> random.pick(List.of(KvStore.WriteResult.values()));
+        TreeMap<Bytes, Bytes> model = new TreeMap<>();
+        for (int i = 0; i < 600; i++) {
+            int row = random.below(20);
+            KvBatch batch = new KvBatch();
+            switch (random.below(8)) {
+                case 0 -> batch.deleteRange(version(row, 0), version(row + 2, 0));
+                case 1 -> batch.delete(version(row, random.below(3)));
+                default -> batch.put(version(row, random.below(3)), KEY);
+            }
+            if (store.write(batch) == KvStore.WriteResult.DONE) StoreModel.apply(batch, model);
+            if (i % 5 == 0) store.startWriting();
+            int wanted = random.below(20);
+            Bytes from = version(wanted, 0);
+            Bytes until = Bytes.ofLong(wanted + 1L);
+            assertThat(StoreModel.keys(store.latest().scanVersions(from, until)))
+                    .containsExactlyElementsOf(model.subMap(from, until).keySet());
+        }
+    }
+
+    private static Bytes version(int row, int number) {
+        return Bytes.ofLong(row).concat(Bytes.ofLong(number));
+    }
+
     @Test
     void keysThatDifferOnlyInTheirLengthAreAllKept() {
         KvBatch batch = new KvBatch();
