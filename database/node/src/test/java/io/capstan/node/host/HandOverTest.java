@@ -142,6 +142,20 @@ class HandOverTest {
     }
 
     @Test
+    void aRemovalNamesADeadNodeThatIsLeavingItsShardToo() {
+        var cluster = new JobCluster(5, QUORUM);
+        NodeId leaving = cluster.id("n3");
+        cluster.world.partition("n2");
+        replaceN2WithoutJob(cluster);
+
+        cluster.ask(new AdminOperation.RemoveNode(leaving));
+        cluster.world.run(Duration.ofSeconds(20));
+
+        assertThat(cluster.catalog().jobOn(leaving).orElseThrow().detail())
+                .startsWith("waiting for node n2");
+    }
+
+    @Test
     void aRemovalNamesAnotherDeadNodeThatItWaitsFor() {
         var cluster = new JobCluster(5, QUORUM + " write_quorum=one");
         NodeId leaving = cluster.id("n2");

@@ -18,7 +18,6 @@ import io.capstan.node.control.epoch.EpochRows;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Decides whether a replica can be given up without losing an acknowledged write, while some nodes
@@ -45,12 +44,15 @@ public final class HandOver {
     /// The names of the dead nodes for which the successor of `leaving` waits; empty for none.
     public static Optional<String> awaitedNodes(
             Catalog catalog, ShardDescriptor shard, NodeId leaving, Predicate<NodeId> isDead) {
-        return obstacle(catalog, shard, leaving, isDead.negate())
-                .map(_ ->
-                        holders(shard)
-                                .filter(isDead)
-                                .map(node -> "node " + catalog.nameOf(node))
-                                .collect(Collectors.joining(" and ")));
+        boolean needsAll = obstacle(catalog, shard, leaving, isDead.negate()).isPresent();
+        Predicate<NodeId> leavesWithWrites =
+                node ->
+                        ReplicaMove.isWaitingForSuccessor(shard, node)
+                                && mustHandOver(catalog, shard, node);
+        return holders(shard)
+                .filter(node -> isDead.test(node) && (needsAll || leavesWithWrites.test(node)))
+                .map(node -> "node " + catalog.nameOf(node))
+                .reduce((some, next) -> some + " and " + next);
     }
 
     /// Empty if it can.
