@@ -38,7 +38,7 @@ public final class Corrections {
                             "40001 for a statement that cannot be repeated, and for ON CONFLICT DO NOTHING after its duplicate was deleted",
                             Corrections::hasTables),
                     new Correction(
-                            "FOR UPDATE and FOR SHARE of a table without transactions or compare-and-set are refused outside a block too",
+                            "FOR UPDATE and FOR SHARE of a table without transactions are refused outside a block too",
                             Corrections::hasTablesWithoutLocks),
                     new Correction(
                             "a commit fails after functions have written for rows that no cursor has fetched",
@@ -156,8 +156,7 @@ public final class Corrections {
 
     private static boolean hasTablesWithoutLocks(SqlCatalog catalog) {
         return catalog.tables().stream()
-                .map(table -> table.storage().keyspace())
-                .anyMatch(keyspace -> !keyspace.transactional() && !keyspace.conditional());
+                .anyMatch(table -> !table.storage().keyspace().transactional());
     }
 
     private static boolean isOf(TableEntry table, GatewayKind gateway) {

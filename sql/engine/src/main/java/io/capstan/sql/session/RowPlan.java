@@ -17,7 +17,6 @@ import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
@@ -386,21 +385,16 @@ final class RowPlan implements Plan {
         return all;
     }
 
-    /// The rest of the transaction would rely on a lock that does not exist. Outside a block,
-    /// compare-and-set protects a row in its place: the write follows at once, and fails if the row
-    /// has changed.
+    /// The rest of the transaction would rely on a lock that does not exist.
     private void requireLockableTables() {
-        boolean inBlock = context.state().isInBlock();
-        for (Relation relation : inBlock ? bound.relations() : bound.lockedTables()) {
-            if (!(relation instanceof StoredTable table)) continue;
-            Keyspace keyspace = table.definition().storage().keyspace();
-            if (keyspace.transactional() || (keyspace.conditional() && !inBlock)) continue;
-            throw SqlException.unsupported(
-                            "locking rows in a query on non-transactional table \""
-                                    + table.name()
-                                    + "\"")
-                    .withDetail("The table has no locks, so other writers would not wait.");
-        }
+        for (Relation relation :
+                context.state().isInBlock() ? bound.relations() : bound.lockedTables())
+            if (relation instanceof StoredTable table
+                    && !table.definition().storage().keyspace().transactional())
+                throw SqlException.unsupported(
+                        "locking rows in a query on non-transactional table \""
+                                + table.name()
+                                + "\"");
     }
 
     /// Whether the statistics of its tables have changed so much that it should be planned again.

@@ -113,7 +113,7 @@ class TablePolicyTest {
                         () -> db.connect().execute("update q set n = n + 10 where id = 1"));
         assertThat(db.rows("update q set n = n + 1 where id = 1 returning n"))
                 .containsExactly("11");
-        assertThat(db.rows("select n from q where id = 1 for update")).containsExactly("11");
+        assertThat(db.outcome("select n from q where id = 1 for update")).isEqualTo("0A000");
     }
 
     @Test
