@@ -110,7 +110,7 @@ public final class MoveJob implements JobKind {
                 HandOver.awaitedNodes(catalog, shard, from(job), nodes::isDead)
                         .map(names -> "waiting for " + names + reason)
                         .orElse("");
-        return note.equals(job.detail()) ? Optional.empty() : Optional.of(job.withDetail(note));
+        return Optional.of(job.withDetail(note)).filter(next -> !next.equals(job));
     }
 
     /// A leaderless replica fetches the rows itself, so only its node knows whom it cannot reach. A
