@@ -90,6 +90,12 @@ public interface KvStore {
         return Optional.empty();
     }
 
+    /// The same for reads that nobody needs. A scan also gives up where it would pass many deleted
+    /// keys.
+    default Optional<View> forReadAhead() {
+        return inMemory();
+    }
+
     Snapshot snapshot();
 
     /// Like [#snapshot], for rows that are read only once: they push no others out of memory.

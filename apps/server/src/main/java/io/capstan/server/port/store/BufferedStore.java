@@ -113,6 +113,11 @@ public final class BufferedStore implements KvStore {
     }
 
     @Override
+    public Optional<View> forReadAhead() {
+        return below.forReadAhead().map(LatestView::new);
+    }
+
+    @Override
     public Optional<View> inMemory() {
         return inMemory;
     }

@@ -30,7 +30,7 @@ final class IteratorPool {
 
     synchronized NativeIterator acquire() {
         NativeIterator known = idle.poll();
-        return known != null ? known : new NativeIterator(db.newIterator(reads));
+        return known != null ? known : new NativeIterator(db, reads);
     }
 
     /// Returns an iterator; `seen`: the value of [#version] when it was acquired.

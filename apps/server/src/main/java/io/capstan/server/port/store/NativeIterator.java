@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 
 import io.capstan.core.Bytes;
+import io.capstan.kernel.port.KvStore;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -16,6 +17,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.function.Function;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -30,12 +34,16 @@ final class NativeIterator implements AutoCloseable {
     /// For functions that return at once. A step may read the disk.
     private static final Linker.Option QUICK = Linker.Option.critical(false);
 
-    private static final MethodHandle NEXT = function("next", STEP);
-    private static final MethodHandle PREVIOUS = function("prev", STEP);
+    private static final MethodHandle NEXT = function("iter_next", STEP);
+    private static final MethodHandle PREVIOUS = function("iter_prev", STEP);
     private static final MethodHandle IS_VALID =
-            function("valid", FunctionDescriptor.of(JAVA_BOOLEAN, JAVA_LONG), QUICK);
-    private static final MethodHandle KEY = function("key", FIELD, QUICK);
-    private static final MethodHandle VALUE = function("value", FIELD, QUICK);
+            function("iter_valid", FunctionDescriptor.of(JAVA_BOOLEAN, JAVA_LONG), QUICK);
+    private static final MethodHandle KEY = function("iter_key", FIELD, QUICK);
+    private static final MethodHandle VALUE = function("iter_value", FIELD, QUICK);
+
+    private static final MethodHandle ERROR =
+            function("iter_get_error", FunctionDescriptor.ofVoid(JAVA_LONG, JAVA_LONG));
+    private static final MethodHandle FREE = function("free", STEP);
 
     private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
     private static final long LENGTH_AT = Long.BYTES;
@@ -47,21 +55,24 @@ final class NativeIterator implements AutoCloseable {
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
     private final RocksIterator rows;
+    private final boolean staysInMemory;
 
-    /// The C interface's iterator, which is a pointer to RocksDB's, and room for a length.
+    /// The C interface's iterator, which is a pointer to RocksDB's, and room for a length or an
+    /// error.
     private final MemorySegment cell = Arena.ofAuto().allocate(JAVA_LONG, 2);
 
     /// It is not used again then, because it may have kept a half-done search.
     boolean hasFailed;
 
-    NativeIterator(RocksIterator rows) {
-        this.rows = rows;
+    NativeIterator(RocksDB db, ReadOptions reads) {
+        rows = db.newIterator(reads);
+        staysInMemory = reads.readTier() == ReadTier.BLOCK_CACHE_TIER;
         cell.set(JAVA_LONG, 0, rows.getNativeHandle());
     }
 
     private static MethodHandle function(
             String name, FunctionDescriptor type, Linker.Option... options) {
-        MemorySegment address = SymbolLookup.loaderLookup().findOrThrow("rocksdb_iter_" + name);
+        MemorySegment address = SymbolLookup.loaderLookup().findOrThrow("rocksdb_" + name);
         return Linker.nativeLinker().downcallHandle(address, type, options);
     }
 
@@ -87,14 +98,26 @@ final class NativeIterator implements AutoCloseable {
     boolean isOnRow(Function<RocksDBException, RuntimeException> failures) {
         try {
             if ((boolean) IS_VALID.invokeExact(cell.address())) return true;
-            rows.status();
-            return false;
+            if (staysInMemory) hasFailed |= hasError();
+            else rows.status();
         } catch (RocksDBException e) {
             hasFailed = true;
             throw failures.apply(e);
         } catch (Throwable e) {
             throw unchecked(e);
         }
+        // Any other error comes again when the row is read from the disk.
+        if (hasFailed && staysInMemory) throw new KvStore.NotInMemory();
+        return false;
+    }
+
+    /// RocksDB's own exception would record the whole stack, which costs more than the search.
+    private boolean hasError() throws Throwable {
+        cell.set(JAVA_LONG, LENGTH_AT, 0);
+        ERROR.invokeExact(cell.address(), cell.address() + LENGTH_AT);
+        long text = cell.get(JAVA_LONG, LENGTH_AT);
+        if (text != 0) FREE.invokeExact(text);
+        return text != 0;
     }
 
     Bytes key() {

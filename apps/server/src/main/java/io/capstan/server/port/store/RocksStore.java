@@ -183,6 +183,11 @@ public final class RocksStore implements KvStore, AutoCloseable {
     }
 
     @Override
+    public Optional<View> forReadAhead() {
+        return Optional.of(inMemory.passingFewDeletions());
+    }
+
+    @Override
     public Optional<View> inMemory() {
         return Optional.of(inMemory);
     }

@@ -19,6 +19,11 @@ import org.rocksdb.Snapshot;
 /// Each iterator knows where its range ends. Otherwise RocksDB would walk over all deleted keys
 /// beyond it, to find the next one that exists.
 final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
+    /// See [#passingFewDeletions].
+    private static final int MAX_PASSED_KEYS = 256;
+
+    private static final int NO_LIMIT = 0;
+
     private final RocksDB db;
     private final @Nullable Snapshot snapshot;
     private final boolean knowsStems;
@@ -60,6 +65,21 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
         return this;
     }
 
+    /// A view whose scans fail where one step would pass more than [#MAX_PASSED_KEYS] deleted keys.
+    KvStore.View passingFewDeletions() {
+        return new KvStore.View() {
+            @Override
+            public Optional<Bytes> get(Bytes key) {
+                return RocksView.this.get(key);
+            }
+
+            @Override
+            public KvStore.Cursor scan(Bytes from, Bytes until) {
+                return cursor(from, until, false, MAX_PASSED_KEYS);
+            }
+        };
+    }
+
     IteratorPool iterators() {
         return iterators;
     }
@@ -84,15 +104,15 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
 
     @Override
     public KvStore.Cursor scan(Bytes from, Bytes until) {
-        return cursor(from, until, false);
+        return cursor(from, until, false, NO_LIMIT);
     }
 
     @Override
     public KvStore.Cursor scanBackward(Bytes from, Bytes until) {
-        return cursor(from, until, true);
+        return cursor(from, until, true, NO_LIMIT);
     }
 
-    private KvStore.Cursor cursor(Bytes from, Bytes until, boolean backward) {
+    private KvStore.Cursor cursor(Bytes from, Bytes until, boolean backward, int maxPassedKeys) {
         // RocksDB keeps statistics for each thread, and counts every comparison of keys in them.
         db.setPerfLevel(PerfLevel.DISABLE);
         ReadOptions reads =
@@ -100,12 +120,13 @@ final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
                         .setSnapshot(snapshot)
                         .setTotalOrderSeek(true)
                         .setFillCache(fillsCache)
+                        .setMaxSkippableInternalKeys(maxPassedKeys)
                         .setReadTier(tier);
         Slice first = backward ? new Slice(from.toArray()) : null;
         Slice end = until.isEmpty() ? null : new Slice(until.toArray());
         if (first != null) reads.setIterateLowerBound(first);
         if (end != null) reads.setIterateUpperBound(end);
-        NativeIterator rows = new NativeIterator(db.newIterator(reads));
+        NativeIterator rows = new NativeIterator(db, reads);
         if (backward) rows.seekToLast();
         else rows.seek(from);
         Runnable release =

@@ -83,6 +83,25 @@ class RocksStoreTest {
     }
 
     @Test
+    void onlyAReadAheadGivesUpAtManyDeletedKeys() {
+        try (RocksStore store = new RocksStore(folder, gathered)) {
+            KvBatch batch = new KvBatch();
+            for (long row = 0; row < 1_000; row++) batch.delete(version(row, 0));
+            batch.put(version(1_000, 0), Bytes.EMPTY);
+            store.write(batch);
+            KvStore.View ahead = store.forReadAhead().orElseThrow();
+            try (KvStore.Cursor needed =
+                            store.inMemory().orElseThrow().scan(version(0, 0), Bytes.EMPTY);
+                    KvStore.Cursor near = ahead.scan(version(990, 0), Bytes.EMPTY);
+                    KvStore.Cursor far = ahead.scan(version(0, 0), Bytes.EMPTY)) {
+                assertThat(needed.next()).isTrue();
+                assertThat(near.next()).isTrue();
+                assertThatThrownBy(far::next).isInstanceOf(KvStore.NotInMemory.class);
+            }
+        }
+    }
+
+    @Test
     void getsAndScansInMemoryAreRightOrBrokenOff() {
         for (long time = 1; time <= 3; time++)
             try (RocksStore store = new RocksStore(folder, gathered)) {
