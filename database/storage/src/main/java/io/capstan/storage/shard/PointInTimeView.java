@@ -47,6 +47,7 @@ final class PointInTimeView implements RowView {
     private final Times times;
     private final Supplier<SortedMap<Bytes, Optional<Row>>> overlay;
     private final RowCache.CachePartition cache;
+    private final NeighbourRows neighbours;
     private final DeletedRanges deletedRanges;
     private CachedVersions.Blocks blocks = CachedVersions.Blocks.NONE;
 
@@ -57,6 +58,7 @@ final class PointInTimeView implements RowView {
             Times times,
             Supplier<SortedMap<Bytes, Optional<Row>>> overlay,
             RowCache.CachePartition cache,
+            NeighbourRows neighbours,
             DeletedRanges deletedRanges) {
         this.store = store;
         this.span = span;
@@ -65,6 +67,7 @@ final class PointInTimeView implements RowView {
         asOf = times.asOf();
         this.overlay = overlay;
         this.cache = cache;
+        this.neighbours = neighbours;
         this.deletedRanges = deletedRanges;
     }
 
@@ -136,12 +139,15 @@ final class PointInTimeView implements RowView {
         if (known != null) return known.row();
         Optional<Row> newest = lookUp(routingKey, HybridTime.MAX);
         cache.add(routingKey, newest);
+        if (newest.isPresent()) neighbours.cacheAround(newest.get(), cache);
         return newest;
     }
 
     /// For a row that is not cached, and is about to be read.
     void cache(Bytes routingKey) {
-        cache.addAhead(routingKey, lookUp(routingKey, HybridTime.MAX));
+        Optional<Row> newest = lookUp(routingKey, HybridTime.MAX);
+        cache.addAhead(routingKey, newest);
+        if (newest.isPresent()) neighbours.cacheAround(newest.get(), cache);
     }
 
     /// The stored version of that time, also if it has expired.

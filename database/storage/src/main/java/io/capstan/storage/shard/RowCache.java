@@ -106,7 +106,7 @@ public final class RowCache {
                 misses++;
             }
             Optional<Row> row = rows.read(slot);
-            if (rows.isOld(slot) && bytes() > maxBytes / 4 * 3) {
+            if (rows.isOld(slot) && !hasSpareRoom()) {
                 rows.remove(slot);
                 add(routingKey, row);
             }
@@ -125,6 +125,11 @@ public final class RowCache {
         void addAhead(Bytes routingKey, Optional<Row> newest) {
             add(routingKey, newest);
             if (contains(routingKey)) addedAhead++;
+        }
+
+        /// Whether a quarter of the cache is free, so that no row is about to be evicted.
+        boolean hasSpareRoom() {
+            return bytes() < maxBytes / 4 * 3;
         }
 
         boolean contains(Bytes routingKey) {

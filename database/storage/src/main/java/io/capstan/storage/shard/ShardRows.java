@@ -63,7 +63,13 @@ public final class ShardRows {
         partitioning = descriptor.partitioning();
         span = new VersionSpan(layout.versions(), descriptor.range());
         cleared = new ClearedRanges(store, section(StoreKeys.CLEARED), span);
-        changes = new UnflushedVersions(span, partitioning, cache, cleared);
+        changes =
+                new UnflushedVersions(
+                        span,
+                        partitioning,
+                        cache,
+                        cleared,
+                        new NeighbourRows(span, this::orderedVersionsInMemory));
         feeds =
                 new ShardChanges(
                         new StoredChanges(
@@ -79,6 +85,12 @@ public final class ShardRows {
                         cache.newPartition(),
                         changes.toClean);
         cleanMark = new CleanMark(store.latest(), layout, descriptor.range(), changes.toClean);
+    }
+
+    private Optional<KvStore.View> orderedVersionsInMemory() {
+        return partitioning == Partitioning.RANGE && stagedCommits.isEmpty()
+                ? store.forReadAhead().map(this::versionsIn)
+                : Optional.empty();
     }
 
     private Bytes section(byte kind) {

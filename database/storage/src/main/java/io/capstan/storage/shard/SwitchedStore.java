@@ -37,6 +37,11 @@ final class SwitchedStore implements KvStore {
     }
 
     @Override
+    public Optional<View> forReadAhead() {
+        return store.forReadAhead();
+    }
+
+    @Override
     public Snapshot snapshot() {
         return store.snapshot();
     }

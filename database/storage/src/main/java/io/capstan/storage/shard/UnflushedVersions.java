@@ -26,6 +26,7 @@ final class UnflushedVersions {
     private final VersionSpan span;
     private final Partitioning partitioning;
     private final ClearedRanges cleared;
+    private final NeighbourRows neighbours;
     private final RowCache sharedCache;
     private RowCache.CachePartition cache;
     private final ScanCache.Partition scanned;
@@ -47,7 +48,12 @@ final class UnflushedVersions {
 
     /// `span`: the shard's versions in the store. `cache`: the cache of stored rows.
     UnflushedVersions(
-            VersionSpan span, Partitioning partitioning, RowCache cache, ClearedRanges cleared) {
+            VersionSpan span,
+            Partitioning partitioning,
+            RowCache cache,
+            ClearedRanges cleared,
+            NeighbourRows neighbours) {
+        this.neighbours = neighbours;
         this.cleared = cleared;
         this.span = span;
         this.partitioning = partitioning;
@@ -113,6 +119,7 @@ final class UnflushedVersions {
                 new PointInTimeView.Times(asOf, liveAt, logTime),
                 this::newestRows,
                 cache,
+                neighbours,
                 deletedRanges);
     }
 
@@ -140,7 +147,9 @@ final class UnflushedVersions {
 
     /// The store holds the changes now. `store`: to look for ranges of deleted rows there.
     void clear(KvStore.View store) {
-        toClean.addAll(versions.stream().map(Version::routingKey).toList());
+        List<Bytes> keys = new ArrayList<>(versions.size());
+        for (Version each : versions) keys.add(each.routingKey());
+        toClean.addAll(keys);
         if (bypassesCaches) forgetCachedRows();
         else
             for (Version each : versions) {

@@ -80,6 +80,14 @@ final class MemoryStore implements KvStore {
     /// The bytes of the values that were read or written.
     long movedBytes;
 
+    /// Whether it has a view of what is in memory, which is everything.
+    boolean showsMemory;
+
+    @Override
+    public Optional<View> inMemory() {
+        return showsMemory ? Optional.of(latest()) : Optional.empty();
+    }
+
     @Override
     public View latest() {
         return new MapSnapshot(rows);
