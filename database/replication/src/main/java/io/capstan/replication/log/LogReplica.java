@@ -198,6 +198,13 @@ public abstract class LogReplica<M extends TermMessage> implements Replica<TermM
         }
     }
 
+    @Override
+    public void afterInputs(CurrentTime now, Outbox<TermMessage> out) {
+        if (!replication.shouldFlushAtOnce()) return;
+        out.cancel(LogState.FLUSH);
+        on(now, new ActorInput.TimerFired<>(LogState.FLUSH), out);
+    }
+
     private void start() {
         started = true;
         reconfiguration.opened();

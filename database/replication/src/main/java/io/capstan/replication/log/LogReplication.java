@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Appends entries to the leader's log and sends them to the members.
 ///
 /// Entries that are appended in one turn are sent together: one record for the disk and one message
-/// per member, when the flush timer (of zero) fires after the other inputs of the turn. Disk and
-/// network work in parallel; the leader counts its own copy only up to what its disk has confirmed.
+/// per member, when the flush timer (of zero) fires after the other inputs of the turn, or
+/// [sooner][#shouldFlushAtOnce]. Disk and network work in parallel; the leader counts its own copy
+/// only up to what its disk has confirmed.
 ///
 /// Invariants
 /// 1. A leader never overwrites or removes entries of its own log.
@@ -155,6 +156,12 @@ public final class LogReplication {
         flushing = false;
         if (!state.log.hasUnwritten()) return;
         state.log.wrote(state.persistLog(new LogRecord.Append(state.log.unwritten())));
+    }
+
+    /// Waiting for the flush timer costs a turn, and gives larger messages. The only member of a
+    /// shard sends none.
+    boolean shouldFlushAtOnce() {
+        return flushing && state.role instanceof Leader leader && leader.peers.length == 0;
     }
 
     /// Writes new entries to the disk and sends them to all members.
