@@ -61,11 +61,15 @@ final class LockTable {
         final NavigableMap<TransactionId, Access> holders = new TreeMap<>();
         final ArrayDeque<Waiter> queue = new ArrayDeque<>(0);
 
+        /// All holders with more than [Access#KEEP] have the same access, so the first decides.
+        /// Every writer of a shard holds [#WHOLE_SHARD].
         boolean admits(TransactionId transaction, Access access) {
             Access combined = access.and(holders.get(transaction));
-            for (Map.Entry<TransactionId, Access> holder : holders.entrySet())
-                if (!combined.isCompatibleWith(holder.getValue())
-                        && !holder.getKey().equals(transaction)) return false;
+            for (Map.Entry<TransactionId, Access> holder : holders.entrySet()) {
+                if (holder.getKey().equals(transaction)) continue;
+                if (!combined.isCompatibleWith(holder.getValue())) return false;
+                if (holder.getValue() != Access.KEEP || combined == Access.KEEP) return true;
+            }
             return true;
         }
 

@@ -9,6 +9,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.transaction.participant.LockTable.Access;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LockTableTest {
@@ -28,6 +29,16 @@ class LockTableTest {
         table.releaseAll(A);
         assertThat(table.pollGranted()).isEqualTo(C);
         assertThat(table.pollGranted()).isNull();
+    }
+
+    @Test
+    void aHolderThatOnlyKeepsTheRowHidesNoOther() {
+        table.tryLock(A, KEY, Access.KEEP);
+        table.tryLock(B, KEY, Access.READ);
+        assertThat(Stream.of(Access.values()).filter(access -> table.isAvailable(C, KEY, access)))
+                .containsExactly(Access.READ, Access.KEEP);
+        assertThat(table.isAvailable(A, KEY, Access.WRITE)).isFalse();
+        assertThat(table.isAvailable(B, KEY, Access.WRITE)).isTrue();
     }
 
     @Test
