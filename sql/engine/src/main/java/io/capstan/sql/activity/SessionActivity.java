@@ -8,6 +8,7 @@ import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.TableLocks;
 import io.capstan.sql.table.write.CommandProgress;
 import java.util.ArrayList;
@@ -76,6 +77,11 @@ public final class SessionActivity {
     /// Whether one of its open transactions has locked or written a row.
     public boolean hasLockedOrWritten() {
         return !transactions.isEmpty();
+    }
+
+    /// The session's reports show the locks of the returned transaction.
+    public KvTransaction track(KvTransaction transaction) {
+        return new TrackedTransaction(transaction, this);
     }
 
     public void follow(TableLocks locks) {

@@ -7,7 +7,6 @@ import io.capstan.sql.access.UndoRecord;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.activity.SoleSession;
-import io.capstan.sql.activity.TrackedStore;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlClient;
@@ -95,11 +94,12 @@ public final class Engine {
         var deadline = new StatementDeadline(environment, settings, client, activity);
         var database =
                 new Database(
-                        new TrackedStore(store, activity),
+                        store,
                         request.database(),
                         catalogs,
                         deadline,
-                        environment::unixMicros);
+                        environment::unixMicros,
+                        activity::track);
         StoreErrors.run(database::connect);
         roles.connect(database, keyspaces);
         settings.start(new TokenSetting(store.replicas(), database.reads()));

@@ -184,7 +184,8 @@ public final class AdvisoryLocks {
     /// A transaction that has the lock; null if another is in the way and `waits` is false.
     private @Nullable KvTransaction newHolder(Bytes name, LockMode mode, boolean waits) {
         KvTransaction holder =
-                database.store().begin(Isolation.READ_COMMITTED, false, null, database.waitLimit());
+                database.beginOnStoredKeys(
+                        Isolation.READ_COMMITTED, false, null, database.waitLimit());
         holder.locks().onlyHold();
         boolean hasLock = false;
         try {

@@ -37,6 +37,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// One database as a session reaches it: its stored catalog, its ids, and short transactions that
@@ -66,6 +67,7 @@ public final class Database {
     private final CatalogCache cache;
     private final WaitLimit waitLimit;
     private final LongSupplier unixMicros;
+    private final UnaryOperator<KvTransaction> tracking;
     private final SequencedSet<TableVersionRow> recentlyWritten = new LinkedHashSet<>();
     private final TemporaryObjects temporary = new TemporaryObjects();
     private final ReadSession reads = new ReadSession();
@@ -89,6 +91,18 @@ public final class Database {
             CatalogCache cache,
             WaitLimit waitLimit,
             LongSupplier unixMicros) {
+        this(store, name, cache, waitLimit, unixMicros, UnaryOperator.identity());
+    }
+
+    /// `tracking` wraps each transaction of the store, so that the session can report its locks.
+    public Database(
+            KvDatabase store,
+            String name,
+            CatalogCache cache,
+            WaitLimit waitLimit,
+            LongSupplier unixMicros,
+            UnaryOperator<KvTransaction> tracking) {
+        this.tracking = tracking;
         this.store = store;
         this.name = name;
         this.keyspace = KeyspaceNames.ofDatabase(name);
@@ -194,12 +208,12 @@ public final class Database {
     public Database named(String database) {
         return database.equals(name)
                 ? this
-                : new Database(store, database, cache, waitLimit, this::unixMicros);
+                : new Database(store, database, cache, waitLimit, this::unixMicros, tracking);
     }
 
     /// Another database, whose catalog stays out of the node's cache.
     Database uncached(String database) {
-        return new Database(store, database, new CatalogCache(), waitLimit, unixMicros);
+        return new Database(store, database, new CatalogCache(), waitLimit, unixMicros, tracking);
     }
 
     /// That of any database, read in a transaction of its own.
@@ -302,7 +316,13 @@ public final class Database {
     KvTransaction begin(
             Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
         requireNotReplaced();
-        return new PartitionedTransaction(store.begin(isolation, readOnly, level, limit));
+        return new PartitionedTransaction(beginOnStoredKeys(isolation, readOnly, level, limit));
+    }
+
+    /// Every transaction of a session begins here.
+    KvTransaction beginOnStoredKeys(
+            Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
+        return tracking.apply(store.begin(isolation, readOnly, level, limit));
     }
 
     /// The catalog in the transaction's snapshot.

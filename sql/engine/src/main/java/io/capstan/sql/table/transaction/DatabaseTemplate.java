@@ -31,7 +31,7 @@ public final class DatabaseTemplate implements AutoCloseable {
 
     public DatabaseTemplate(Database through, String name) {
         source = through.uncached(name);
-        snapshot = source.store().begin(Isolation.SNAPSHOT, true, null, source.waitLimit());
+        snapshot = source.beginOnStoredKeys(Isolation.SNAPSHOT, true, null, source.waitLimit());
     }
 
     /// Call it first. It fails during a restore or rename.

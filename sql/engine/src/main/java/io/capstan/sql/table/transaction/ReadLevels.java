@@ -85,11 +85,11 @@ public final class ReadLevels {
                         : ofTransaction == null || allowsFollowers(ofTransaction)
                                 ? null
                                 : ofTransaction.first();
-        return database.store().begin(isolation, readOnly, level, waits);
+        return database.beginOnStoredKeys(isolation, readOnly, level, waits);
     }
 
     private void beginAgain(boolean inThePast) {
-        transaction.tableLocks.ended(store);
+        transaction.tableLocks.shared.ended(store);
         store.replace(begin(inThePast));
         store.freshness().cover(transaction::readableKeyspaces);
     }

@@ -59,7 +59,8 @@ final class TableDependencies {
     boolean protect(VersionedTables.Table versioned, Bytes key, KvTransaction store) {
         TableDefinition table = versioned.definition();
         if (tableLocks.mode(table.oid()) != null) return false;
-        KvLocks.Sharing sharing = tableLocks.share(table, key, neededMode(table.oid()), store);
+        KvLocks.Sharing sharing =
+                tableLocks.shared.take(table, key, neededMode(table.oid()), store);
         if (sharing != KvLocks.Sharing.HELD_THROUGHOUT) checks.distrust(versioned.row());
         if (sharing != KvLocks.Sharing.REFUSED) return false;
         lockTable(table, neededMode(table.oid()));
@@ -69,14 +70,14 @@ final class TableDependencies {
     /// The same for a reader. Any lock keeps ACCESS EXCLUSIVE out.
     boolean protectRead(RelationDefinition relation, Bytes key, KvTransaction store) {
         if (tableLocks.mode(relation.oid()) != null
-                || tableLocks.share(relation, key, TableLockMode.ACCESS_SHARE, store)
+                || tableLocks.shared.take(relation, key, TableLockMode.ACCESS_SHARE, store)
                         != KvLocks.Sharing.REFUSED) return false;
         tableLocks.lock(relation, TableLockMode.ACCESS_SHARE, kindOfWait());
         return true;
     }
 
     void releaseUnneeded(ReadTables read) {
-        tableLocks.unshareUnless(
+        tableLocks.shared.releaseUnless(
                 oid -> checks.written().stream().anyMatch(row -> row.tableOid() == oid),
                 read::contains);
     }

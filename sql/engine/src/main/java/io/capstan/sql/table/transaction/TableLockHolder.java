@@ -73,7 +73,7 @@ final class TableLockHolder {
         this.place = LockPlace.ofFirstShard(database.keyspace());
         this.preferredKey = Math.floorMod(spread, WRITER_KEYS);
         this.transaction =
-                database.store().begin(Isolation.READ_COMMITTED, false, null, new Limit());
+                database.beginOnStoredKeys(Isolation.READ_COMMITTED, false, null, new Limit());
         transaction.locks().onlyHold();
     }
 

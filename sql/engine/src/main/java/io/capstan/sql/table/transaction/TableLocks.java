@@ -1,6 +1,5 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -8,28 +7,23 @@ import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
-import io.capstan.sql.store.KvLocks;
-import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The locks that the transaction of a session holds on tables and views, and its waits for them.
 ///
-/// LOCK TABLE and schema changes take them. Readers and writers [share][#share] those of their
-/// node, and take their own only when that is refused or they meet a [fence][Fences]. Own locks
-/// outlast a transaction of the store that is repeated, so a writer that has waited once cannot be
-/// overtaken again.
+/// LOCK TABLE and schema changes take them. Readers and writers [share][SharedTableLocks] those of
+/// their node, and take their own only when that is refused or they meet a [fence][Fences]. Own
+/// locks outlast a transaction of the store that is repeated, so a writer that has waited once
+/// cannot be overtaken again.
 public final class TableLocks {
     /// A lock that is held or waited for.
     public record Entry(int oid, TableLockMode mode, boolean granted) {}
@@ -48,21 +42,17 @@ public final class TableLocks {
 
     private record Request(RelationDefinition relation, TableLockMode mode) {}
 
+    final SharedTableLocks shared;
+
     private final Database database;
     private final long token;
     private final Fences fences;
     private final Map<Integer, TableLockMode> held = new LinkedHashMap<>();
     private final List<Entry> heldEntries = new ArrayList<>();
-    private volatile List<Entry> entries = List.of();
+    private volatile List<Entry> ownEntries = List.of();
     private volatile List<Integer> writtenOids = List.of();
     private @Nullable TableLockHolder holder;
     private @Nullable Request postponed;
-    private final Map<Integer, TableLockMode> shared = new TreeMap<>();
-    private final Set<Integer> sharedForReading = new TreeSet<>();
-    private @Nullable KvTransaction sharer;
-
-    /// Where `sharer` has asked for the lock of each table.
-    private final Map<Integer, LockPlace> places = new TreeMap<>();
 
     private BooleanSupplier isRepeatable = () -> false;
     private boolean mayPostpone;
@@ -73,12 +63,13 @@ public final class TableLocks {
     public TableLocks(Database database, long token) {
         this.database = database;
         this.token = token;
+        this.shared = new SharedTableLocks(database);
         this.fences = new Fences(database, token);
     }
 
     /// Any thread may call this.
     public List<Entry> entries() {
-        return entries;
+        return Stream.concat(shared.entries().stream(), ownEntries.stream()).toList();
     }
 
     /// The tables whose rows the latest transaction has written or locked, for which PostgreSQL
@@ -131,75 +122,22 @@ public final class TableLocks {
         return isRepeatable.getAsBoolean();
     }
 
-    /// Takes one of the three weakest modes together with the node's other sessions, without
-    /// waiting for a holder.
-    KvLocks.Sharing share(
-            RelationDefinition relation, Bytes key, TableLockMode mode, KvTransaction transaction) {
-        int oid = relation.oid();
-        TableLockMode before = shared.get(oid);
-        if (before != null && before.compareTo(mode) >= 0) return KvLocks.Sharing.HELD_THROUGHOUT;
-        sharer = transaction;
-        places.computeIfAbsent(
-                oid,
-                _ ->
-                        relation instanceof TableDefinition table
-                                ? new RegionalLocks(database).near(table, key)
-                                : LockPlace.ofFirstShard(database.keyspace()));
-        KvLocks.Sharing result = transaction.locks().share(keysOf(oid, mode));
-        if (result != KvLocks.Sharing.REFUSED) {
-            shared.put(oid, mode);
-            if (mode == TableLockMode.ACCESS_SHARE) sharedForReading.add(oid);
-            publish(null);
-        }
-        return result;
-    }
-
     /// Whether the place of a writer's lock depends on its rows.
     boolean areInPartitions(TableDefinition table) {
         return KeyspaceNames.isDirectory(table.storage().keyspace().name())
                 && database.store().replicas().allowsLocalStatements();
     }
 
-    private KvLocks.SharedKeys keysOf(int oid, TableLockMode mode) {
-        return new TableLockHolder.UserKeys(Objects.requireNonNull(places.get(oid)), oid, mode);
-    }
-
-    void unshareUnless(IntPredicate isWritten, IntPredicate isRead) {
-        for (int oid : List.copyOf(shared.keySet()))
-            if (!isWritten.test(oid)) unshare(oid, isRead.test(oid));
-    }
-
-    private void unshare(int oid, boolean keepsReading) {
-        if (keepsReading) shared.put(oid, TableLockMode.ACCESS_SHARE);
-        else shared.remove(oid);
-        publish(null);
-        KvLocks locks = Objects.requireNonNull(sharer).locks();
-        if (!keepsReading && sharedForReading.remove(oid))
-            locks.unshare(keysOf(oid, TableLockMode.ACCESS_SHARE));
-        locks.unshare(keysOf(oid, TableLockMode.ROW_SHARE));
-        locks.unshare(keysOf(oid, TableLockMode.ROW_EXCLUSIVE));
-    }
-
-    /// What a transaction of the store has shared ends with it.
-    void ended(KvTransaction transaction) {
-        if (!transaction.equals(sharer)) return;
-        shared.clear();
-        sharedForReading.clear();
-        places.clear();
-        sharer = null;
-        publish(null);
-    }
-
     /// Replaces a shared lock by an own one first, without a gap: the session would wait for
     /// itself.
     void lock(RelationDefinition relation, TableLockMode mode, Wait wait) {
         database.waitLimit().requireThread();
-        TableLockMode sharedMode = shared.get(relation.oid());
+        TableLockMode sharedMode = shared.mode(relation.oid());
         if (sharedMode != null && sharedMode != TableLockMode.ACCESS_SHARE) {
             lockOwn(relation, sharedMode, Wait.AT_ONCE);
-            unshare(relation.oid(), sharedForReading.contains(relation.oid()));
+            shared.releaseAllButReadersKey(relation.oid());
         }
-        if (mode == TableLockMode.ACCESS_EXCLUSIVE && shared.containsKey(relation.oid()))
+        if (mode == TableLockMode.ACCESS_EXCLUSIVE && shared.mode(relation.oid()) != null)
             takeOverReadersKey(relation);
         lockOwn(relation, mode, wait);
     }
@@ -211,7 +149,7 @@ public final class TableLocks {
         else if (!acquire(
                 placesOf(relation, mode, Wait.AT_ONCE), relation.oid(), mode, Wait.AT_ONCE))
             throw refusal(relation, Wait.AT_ONCE, false);
-        unshare(relation.oid(), false);
+        shared.release(relation.oid());
     }
 
     /// To wait alone, a first statement fails with a conflict, and [waits][#prepareRepetition] once
@@ -252,7 +190,7 @@ public final class TableLocks {
         LockPlace own =
                 mode.excludesWriters()
                         ? regional.everywhere(table)
-                        : places.getOrDefault(table.oid(), central);
+                        : shared.placeOr(table.oid(), central);
         return own.equals(central) ? List.of(central) : List.of(own, central);
     }
 
@@ -344,8 +282,7 @@ public final class TableLocks {
 
     private void publish(@Nullable Entry awaited) {
         List<Entry> all = new ArrayList<>(heldEntries);
-        shared.forEach((oid, mode) -> all.add(new Entry(oid, mode, true)));
         if (awaited != null) all.add(awaited);
-        entries = Collections.unmodifiableList(all);
+        ownEntries = all;
     }
 }

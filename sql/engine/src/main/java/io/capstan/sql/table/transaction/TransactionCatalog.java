@@ -350,7 +350,7 @@ public final class TransactionCatalog {
         boolean affectsLeases = new CatalogLeases(database).areAffected(committed, published);
         store.commit();
         tableLocks.fences().committed();
-        tableLocks.ended(store);
+        tableLocks.shared.ended(store);
         database.endSchemaChange(committed, published);
         database.temporary().commit(published);
         if (affectsLeases) database.store().replicas().awaitCatalogLeases();

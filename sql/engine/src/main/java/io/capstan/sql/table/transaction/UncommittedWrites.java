@@ -113,7 +113,7 @@ final class UncommittedWrites {
         if (!schema.isChanging()) {
             commitWithAvailableRows(this::commitRows);
             quorumWrites.commit();
-            tableLocks.ended(store);
+            tableLocks.shared.ended(store);
             database.temporary().commit(schema.committed());
             return;
         }
@@ -143,7 +143,7 @@ final class UncommittedWrites {
     void rollback() {
         endStatement();
         database.temporary().rollback();
-        tableLocks.ended(store);
+        tableLocks.shared.ended(store);
         store.rollback();
         schema.rolledBack();
     }
