@@ -128,20 +128,32 @@ public final class Promise<T> {
     public <U> Promise<U> then(Function<T, Promise<U>> next) {
         if (value != null) return run(next, value);
         Promise<U> result = new Promise<>();
-        whenDone(found -> run(next, found).passTo(result), result::fail);
+        thenInto(next, result);
         return result;
+    }
+
+    private <U> void thenInto(Function<T, Promise<U>> next, Promise<U> result) {
+        if (value != null) run(next, value).passTo(result);
+        else if (failure != null) result.fail(failure);
+        else addConsumer(() -> thenInto(next, result));
     }
 
     private void passTo(Promise<T> other) {
         if (value != null) other.complete(value);
-        else whenDone(other::complete, other::fail);
+        else if (failure != null) other.fail(failure);
+        else addConsumer(() -> passTo(other));
     }
 
     public <U> Promise<U> map(Function<T, U> next) {
         Promise<U> result = new Promise<>();
-        if (value != null) result.completeWith(next, value);
-        else whenDone(found -> result.completeWith(next, found), result::fail);
+        mapInto(next, result);
         return result;
+    }
+
+    private <U> void mapInto(Function<T, U> next, Promise<U> result) {
+        if (value != null) result.completeWith(next, value);
+        else if (failure != null) result.fail(failure);
+        else addConsumer(() -> mapInto(next, result));
     }
 
     private <I> void completeWith(Function<I, T> step, I input) {

@@ -132,7 +132,8 @@ public final class Session {
                 token = token.coveringAll(told);
         }
         for (TransactionResult.ShardPosition other : otherPositions(done.result()))
-            token = token.advance(other.shard(), other.position(), HybridTime.ZERO);
+            if (!other.shard().equals(done.shard()) || !other.position().equals(done.position()))
+                token = token.advance(other.shard(), other.position(), HybridTime.ZERO);
         token = token.advance(done.shard(), done.position(), done.stamp());
     }
 

@@ -76,7 +76,7 @@ final class ExpectedRowChecks {
     }
 
     void verify() {
-        verifyAll(takeUnverified());
+        if (!pending.isEmpty()) verifyAll(takeUnverified());
     }
 
     /// Verifies what is pending, and reads the keys. [KvTransaction#readPage] explains `rowPrefix`.

@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 final class TransactionShards {
     /// What the transaction has done in one keyspace.
     private static final class Use {
+        final String keyspace;
         final ShardStarts shards;
         final SequencedSet<Bytes> committingShards = new LinkedHashSet<>();
         final Set<Bytes> writtenOriginals = new TreeSet<>();
 
-        Use(ShardStarts shards) {
+        Use(String keyspace, ShardStarts shards) {
+            this.keyspace = keyspace;
             this.shards = shards;
         }
     }
@@ -32,6 +34,7 @@ final class TransactionShards {
     private final TransactionTables tables;
     private final Map<String, Use> uses = new LinkedHashMap<>();
     private final Map<String, Bytes> lastKeys = new LinkedHashMap<>();
+    private @Nullable Use latest;
 
     /// Reads see the transaction's own writes and locks of an original, but not in its copies.
     private boolean holdsOriginal;
@@ -45,7 +48,12 @@ final class TransactionShards {
     }
 
     private Use use(String keyspace) {
-        return uses.computeIfAbsent(keyspace, _ -> new Use(copies.shardsOf(tables.get(keyspace))));
+        if (latest == null || !latest.keyspace.equals(keyspace))
+            latest =
+                    uses.computeIfAbsent(
+                            keyspace,
+                            _ -> new Use(keyspace, copies.shardsOf(tables.get(keyspace))));
+        return latest;
     }
 
     boolean isSplit(String keyspace) {

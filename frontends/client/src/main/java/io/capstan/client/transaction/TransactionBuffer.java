@@ -37,6 +37,7 @@ final class TransactionBuffer {
 
     private final Map<TableId, TableBuffer> tables = new LinkedHashMap<>();
     private final List<UndoRecord> undoLog = new ArrayList<>();
+    private @Nullable TableBuffer latest;
     private boolean hasSavepoint;
     private int writtenRows;
     private int lockedRows;
@@ -54,15 +55,17 @@ final class TransactionBuffer {
     private long earlierReadBytes;
 
     TableBuffer of(TableEntry table) {
-        return tables.computeIfAbsent(
-                table.id(),
-                unused -> {
-                    TransactionalTables.refusal(table)
-                            .ifPresent(why -> {
-                                throw new TransactionFailure(why);
-                            });
-                    return new TableBuffer(table);
+        if (latest == null || !latest.table.id().equals(table.id()))
+            latest = tables.computeIfAbsent(table.id(), unused -> newBuffer(table));
+        return latest;
+    }
+
+    private static TableBuffer newBuffer(TableEntry table) {
+        TransactionalTables.refusal(table)
+                .ifPresent(why -> {
+                    throw new TransactionFailure(why);
                 });
+        return new TableBuffer(table);
     }
 
     /// By id, so that all transactions lock tables in the same order.

@@ -256,8 +256,8 @@ public final class TransactionCore {
                 true,
                 () -> {
                     TableBuffer table = buffer.of(entry);
-                    List<Bytes> unknown = new ArrayList<>(keys);
-                    unknown.removeIf(table::knows);
+                    List<Bytes> unknown = new ArrayList<>(keys.size());
+                    for (Bytes key : keys) if (!table.knows(key)) unknown.add(key);
                     return reads.fetch(table, unknown, lockingFrom(RUN_THAT_LOCKS_KEYS))
                             .then(found ->
                                     staged.over(table, keys, rowsOf(table, keys, found.rows())));
@@ -273,8 +273,8 @@ public final class TransactionCore {
                     requireWritable();
                     TableBuffer table = buffer.of(entry);
                     Set<Bytes> wanted = new LinkedHashSet<>(keys);
-                    List<Bytes> missing = new ArrayList<>(wanted);
-                    missing.removeIf(key -> table.isLocked(key, mode));
+                    List<Bytes> missing = new ArrayList<>(wanted.size());
+                    for (Bytes key : wanted) if (!table.isLocked(key, mode)) missing.add(key);
                     return reads.lock(table, missing, new Locking(mode, policy))
                             .then(found -> {
                                 found.skipped().forEach(wanted::remove);
