@@ -20,8 +20,11 @@ import java.util.concurrent.locks.LockSupport;
 final class PeerClockReader {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /// Longer than a second, so that it includes one change.
-    private static final Duration MAX_SAMPLING = Duration.ofMillis(1_300);
+    /// A slow response, as the first one often is, gives a larger error. Then later changes are
+    /// awaited too, for at most [#MAX_SAMPLING].
+    private static final Duration WANTED_ERROR = Duration.ofMillis(50);
+
+    private static final Duration MAX_SAMPLING = Duration.ofMillis(3_300);
 
     private static final long PAUSE_NANOS = 2_000_000;
 
@@ -48,17 +51,21 @@ final class PeerClockReader {
         long until = System.nanoTime() + MAX_SAMPLING.toNanos();
         Optional<Sample> before = ask(request);
         Duration shortest = TIMEOUT;
+        Reading best = null;
         while (before.isPresent() && System.nanoTime() < until) {
             LockSupport.parkNanos(PAUSE_NANOS);
             Optional<Sample> now = ask(request);
-            if (now.isEmpty()) return Optional.empty();
+            if (now.isEmpty()) break;
             Duration took = now.get().roundTrip();
             if (took.compareTo(shortest) < 0) shortest = took;
-            if (now.get().second().isAfter(before.get().second()))
-                return Optional.of(reading(before.get(), now.get(), shortest));
+            if (now.get().second().isAfter(before.get().second())) {
+                Reading next = reading(before.get(), now.get(), shortest);
+                if (best == null || next.error().compareTo(best.error()) < 0) best = next;
+                if (best.error().compareTo(WANTED_ERROR) <= 0) break;
+            }
             before = now;
         }
-        return Optional.empty();
+        return Optional.ofNullable(best);
     }
 
     private static Reading reading(Sample before, Sample now, Duration shortest) {
