@@ -3,6 +3,7 @@
 # compares the means, but the heap's lowest values, which have no garbage. The log grows and shrinks in long waves, so the
 # peaks of both halves are compared, once it has its usual eight segments.
 BEGIN { usual_log_mib = 512 }
+$2 == "sustained" { sustained += $4 }
 $2 == "begin" { began = $1 }
 $2 == "event" && $3 == "kill" { killed = $1 }
 $2 == "restarted" { healed = $1 + 60 }
@@ -48,6 +49,7 @@ END {
         if (worst < 0 || rates[minute] < worst) worst = rates[minute]
     }
     print "| measure | value |\n| --- | --- |"
+    if (sustained) printf "| steps per second in the trial, without pauses | %d |\n", sustained
     printf "| steps per second, in the median minute | %d |\n", median(calm)
     printf "| the worst minute without a fault, as a share of that | %.2f |\n", worst / median(calm)
     printf "| failed requests without a fault | %d |\n| leaders lost without a fault | %d |\n", failures, failovers

@@ -1,16 +1,19 @@
 #!/usr/bin/env bash
 # Runs three nodes for a long time on more data than their caches hold, and plots the run. Needs Linux, psql, curl and about 30 GB.
-#   scripts/bench/soak.sh [MINUTES [ROWS [PAUSE-MS [FOLDER]]]]     (60, 20000000, 0, .capstan/soak)
+#   scripts/bench/soak.sh [MINUTES [ROWS [PACE [FOLDER]]]]     (60, 20000000, 50%, .capstan/soak)
 #
 # Each node has a heap of 2 GiB, and caches of a fifth of the rows' size together. 21 clients of SQL, the native port, CQL, DynamoDB
-# and etcd check every write that was acknowledged; each pauses for PAUSE-MS after a step. After a tenth of the time a table with a
-# tenth as many rows is dropped, after a fifth a backup begins, and after a third a node is killed for half a minute.
+# and etcd check every write that was acknowledged. After a tenth of the time a table with a tenth as many rows is dropped, after a
+# fifth a backup begins, and after a third a node is killed for half a minute.
+#
+# PACE is a share of the rate that the cluster sustains. A trial without pauses finds that rate first, and takes a tenth of MINUTES
+# more. A plain number instead is each client's pause after a step, in milliseconds.
 #
 # It fails if a write is lost, a node ends by itself, a leader is lost without a fault, or heap, open files or space still grow.
 # FOLDER gets the plot soak.svg, the samples and the nodes' logs.
 set -eu
 here=$(cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-seconds=$((${1:-60} * 60)) rows=${2:-20000000} pause=${3:-0} with_gateways='cql dynamodb etcd'
+seconds=$((${1:-60} * 60)) rows=${2:-20000000} pace=${3:-50%} with_gateways='cql dynamodb etcd'
 . "$here/cluster.sh"
 . "$root/scripts/jdk25.sh"
 require_jdk25
@@ -68,11 +71,15 @@ sample_heap() { # NODE
             END { if (complete && cached != "") print sample, (complete - cached) / 1048576 }' >>"$samples"
 }
 
+require_clients() {
+    kill -0 "$clients" 2>/dev/null || wait "$clients" || fail "the clients have ended: $(head -n 5 "$work/clients.log")"
+}
+
 # Samples these nodes until so many seconds of the run are over.
 run_until() { # SECONDS NODE...
     local n
     while ((EPOCHSECONDS - began < $1)); do
-        kill -0 "$clients" 2>/dev/null || wait "$clients" || fail "the clients have ended: $(head -n 5 "$work/clients.log")"
+        require_clients
         for n in "${@:2}"; do sample "$n"; done
         if ((++rounds % 6 == 0)); then
             for n in "${@:2}"; do sample_heap "$n"; done
@@ -93,9 +100,12 @@ load obsolete "$((rows / 10))"
 
 nice "$JDK25/bin/java" -Xmx256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
     -cp "$(cat "$root/.capstan/$(cat "$root/.capstan/current")/classpath")" io.capstan.verify.live.soak.SoakLoad \
-    "$seconds" "$rows" "$pause" "$servers" "$(addresses sql)" "$(addresses cql)" "$(addresses dynamodb)" "$(addresses etcd)" \
+    "$seconds" "$rows" "$pace" "$servers" "$(addresses sql)" "$(addresses cql)" "$(addresses dynamodb)" "$(addresses etcd)" \
     >>"$samples" 2>"$work/clients.log" &
-clients=$! background+=" $!" began=$EPOCHSECONDS rounds=0
+clients=$! background+=" $!"
+[[ $pace != *% ]] || said "finding the rate that the cluster sustains, for $((seconds / 10)) s"
+until grep -q ' begin$' "$samples"; do require_clients && sleep 1; done
+began=$EPOCHSECONDS rounds=0
 
 run_until $((seconds / 10)) 1 2 3
 event drop

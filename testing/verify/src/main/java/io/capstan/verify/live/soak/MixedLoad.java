@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -38,11 +39,15 @@ public final class MixedLoad {
     /// So the clients return to a node that was away, and leaks of connections show.
     private static final int STEPS_PER_CONNECTION = 5_000;
 
+    /// A client that is further behind its rate than this skips the older steps.
+    private static final Duration MAX_BACKLOG = Duration.ofSeconds(5);
+
     private final Map<Frontend, List<Address>> ports;
     private final int accounts;
     private final Consumer<String> onFailure;
     private final Map<String, List<LoadClient>> clients = new LinkedHashMap<>();
     private final Map<String, LongAdder> steps = new LinkedHashMap<>();
+    private final Map<String, Long> nanosPerStep = new ConcurrentHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean isStopped;
     private volatile @Nullable RuntimeException violation;
@@ -123,14 +128,25 @@ public final class MixedLoad {
         });
     }
 
+    /// From now on, the clients of this port together take so many steps.
+    void holdRate(String port, double stepsPerSecond) {
+        int count = Objects.requireNonNull(clients.get(port)).size();
+        nanosPerStep.put(port, (long) (count * 1e9 / stepsPerSecond));
+    }
+
     private void run(String port, LoadClient client, Duration pause) {
+        long due = System.nanoTime();
         LongAdder done = Objects.requireNonNull(steps.get(port));
         for (long step = 1; !isStopped; step++) {
             try {
                 client.step();
                 done.increment();
                 if (step % STEPS_PER_CONNECTION == 0) client.disconnect();
-                LockSupport.parkNanos(pause.toNanos());
+                long now = System.nanoTime();
+                due =
+                        Math.max(due, now - MAX_BACKLOG.toNanos())
+                                + nanosPerStep.getOrDefault(port, 0L);
+                LockSupport.parkNanos(Math.max(pause.toNanos(), due - now));
             } catch (WireFailure | CapstanException failure) {
                 onFailure.accept(port + ": " + failure.getMessage());
                 client.disconnect();

@@ -10,8 +10,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// The clients of `scripts/bench/soak.sh`. Arguments: seconds, accounts, the pause in milliseconds,
-/// and the nodes' addresses for the native port, SQL, CQL, DynamoDB and etcd.
+/// The clients of `scripts/bench/soak.sh`. Arguments: seconds, accounts, its `PACE`, and the nodes'
+/// addresses for the native port, SQL, CQL, DynamoDB and etcd.
 ///
 /// It prints lines of a Unix time, `rate`, a port and its steps per second.
 public final class SoakLoad {
@@ -34,9 +34,12 @@ public final class SoakLoad {
                             ports,
                             Integer.parseInt(words[1]),
                             why -> print("failure " + why));
-            load.start(Duration.ofMillis(Long.parseLong(words[2])));
+            Duration length = Duration.ofSeconds(Long.parseLong(words[0]));
+            long pace = Long.parseLong(words[2].replace("%", ""));
+            if (words[2].endsWith("%")) startAtShare(load, pace / 100.0, length.dividedBy(10));
+            else load.start(Duration.ofMillis(pace));
             print("begin");
-            for (long left = Long.parseLong(words[0]); left > 0; left -= SAMPLE_SECONDS) {
+            for (long left = length.toSeconds(); left > 0; left -= SAMPLE_SECONDS) {
                 Thread.sleep(Duration.ofSeconds(SAMPLE_SECONDS));
                 load.takeSteps()
                         .forEach((port, steps) ->
@@ -45,6 +48,25 @@ public final class SoakLoad {
             load.stop();
             load.verify();
         }
+    }
+
+    /// Runs without pauses for `trial`, and then holds each port to a share of the rate that it had
+    /// in the trial's last quarter.
+    private static void startAtShare(MixedLoad load, double share, Duration trial)
+            throws InterruptedException {
+        Duration counted = trial.dividedBy(4);
+        load.start(Duration.ZERO);
+        Thread.sleep(trial.minus(counted));
+        load.takeSteps();
+        Thread.sleep(counted);
+        load.takeSteps()
+                .forEach((port, steps) -> {
+                    if (steps == 0)
+                        throw new IllegalStateException(port + ": no step succeeded in " + counted);
+                    double rate = 1000.0 * steps / counted.toMillis();
+                    print("sustained " + port + " " + rate);
+                    load.holdRate(port, share * rate);
+                });
     }
 
     @SuppressWarnings("SystemOut") // The script reads it.
