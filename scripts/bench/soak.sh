@@ -6,7 +6,7 @@
 # and etcd check every write that was acknowledged. After a tenth of the time a table with a tenth as many rows is dropped, after a
 # fifth a backup begins, and after a third a node is killed for half a minute.
 #
-# PACE is a share of the rate that the cluster sustains. A trial without pauses finds that rate first, and takes a tenth of MINUTES
+# PACE is a share of the rate that the cluster sustains. A trial without pauses finds that rate first, and takes a quarter of MINUTES
 # more. A plain number instead is each client's pause after a step, in milliseconds.
 #
 # It fails if a write is lost, a node ends by itself, a leader is lost without a fault, or heap, open files or space still grow.
@@ -103,7 +103,7 @@ nice "$JDK25/bin/java" -Xmx256m -XX:+UseSerialGC --enable-native-access=ALL-UNNA
     "$seconds" "$rows" "$pace" "$servers" "$(addresses sql)" "$(addresses cql)" "$(addresses dynamodb)" "$(addresses etcd)" \
     >>"$samples" 2>"$work/clients.log" &
 clients=$! background+=" $!"
-[[ $pace != *% ]] || said "finding the rate that the cluster sustains, for $((seconds / 10)) s"
+[[ $pace != *% ]] || said "finding the rate that the cluster sustains, for $((seconds / 4)) s"
 until grep -q ' begin$' "$samples"; do require_clients && sleep 1; done
 began=$EPOCHSECONDS rounds=0
 

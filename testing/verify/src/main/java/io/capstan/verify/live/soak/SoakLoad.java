@@ -6,6 +6,9 @@ import io.capstan.client.net.ClientBuilder;
 import io.capstan.verify.live.wire.Frontend;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +19,7 @@ import java.util.Map;
 /// It prints lines of a Unix time, `rate`, a port and its steps per second.
 public final class SoakLoad {
     private static final int SAMPLE_SECONDS = 10;
+    private static final int TRIAL_PARTS = 15;
 
     private SoakLoad() {}
 
@@ -36,7 +40,7 @@ public final class SoakLoad {
                             why -> print("failure " + why));
             Duration length = Duration.ofSeconds(Long.parseLong(words[0]));
             long pace = Long.parseLong(words[2].replace("%", ""));
-            if (words[2].endsWith("%")) startAtShare(load, pace / 100.0, length.dividedBy(10));
+            if (words[2].endsWith("%")) startAtShare(load, pace / 100.0, length.dividedBy(4));
             else load.start(Duration.ofMillis(pace));
             print("begin");
             for (long left = length.toSeconds(); left > 0; left -= SAMPLE_SECONDS) {
@@ -50,23 +54,29 @@ public final class SoakLoad {
         }
     }
 
-    /// Runs without pauses for `trial`, and then holds each port to a share of the rate that it had
-    /// in the trial's last quarter.
+    /// Runs without pauses for `trial`, and then holds each port to a share of its rate in the
+    /// trial's best part. After a load, the nodes compile and compact for minutes.
     private static void startAtShare(MixedLoad load, double share, Duration trial)
             throws InterruptedException {
-        Duration counted = trial.dividedBy(4);
+        Duration counted = trial.dividedBy(TRIAL_PARTS);
         load.start(Duration.ZERO);
-        Thread.sleep(trial.minus(counted));
-        load.takeSteps();
-        Thread.sleep(counted);
-        load.takeSteps()
-                .forEach((port, steps) -> {
-                    if (steps == 0)
-                        throw new IllegalStateException(port + ": no step succeeded in " + counted);
-                    double rate = 1000.0 * steps / counted.toMillis();
-                    print("sustained " + port + " " + rate);
-                    load.holdRate(port, share * rate);
-                });
+        List<Map<String, Long>> parts = new ArrayList<>();
+        while (parts.size() < TRIAL_PARTS) {
+            Thread.sleep(counted);
+            parts.add(load.takeSteps());
+        }
+        Map<String, Long> best =
+                Collections.max(
+                        parts,
+                        Comparator.comparingLong(
+                                part -> part.values().stream().mapToLong(Long::longValue).sum()));
+        best.forEach((port, steps) -> {
+            if (steps == 0)
+                throw new IllegalStateException(port + ": no step succeeded in " + counted);
+            double rate = 1000.0 * steps / counted.toMillis();
+            print("sustained " + port + " " + rate);
+            load.holdRate(port, share * rate);
+        });
     }
 
     @SuppressWarnings("SystemOut") // The script reads it.
