@@ -19,7 +19,7 @@ spec:
     - {name: admin, port: 7080, targetPort: admin}
     - {name: sql, port: 7432, targetPort: sql}
 ---
-# For clients: only nodes that are ready.
+# For clients: only nodes that serve something.
 apiVersion: v1
 kind: Service
 metadata:
@@ -43,8 +43,45 @@ metadata:
 spec:
   maxUnavailable: 1
   selector:
+    matchExpressions:
+      - {key: app.kubernetes.io/name, operator: In, values: [capstan, capstan-guard]}
+---
+# A node that is cut off stays ready for its available tables, so the budget would let a node of the majority go.
+# This pod is unready unless every node passes /readyz, and then uses up the budget.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: capstan-guard
+  labels:
+    app.kubernetes.io/name: capstan-guard
+spec:
+  replicas: 1
+  # A second guard would add to the budget.
+  strategy: {type: Recreate}
+  selector:
     matchLabels:
-      app.kubernetes.io/name: capstan
+      app.kubernetes.io/name: capstan-guard
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: capstan-guard
+    spec:
+      terminationGracePeriodSeconds: 1
+      automountServiceAccountToken: false
+      securityContext: {runAsNonRoot: true, runAsUser: 999, seccompProfile: {type: RuntimeDefault}}
+      containers:
+        - name: guard
+          image: registry.example.com/capstan:VERSION
+          command: [sleep, infinity]
+          resources:
+            requests: {cpu: 10m, memory: 32Mi}
+          readinessProbe:
+            exec:
+              command: [/opt/capstan/deploy/kubernetes/all-ready.sh, "capstan-nodes:7080"]
+            periodSeconds: 5
+            timeoutSeconds: 10
+            failureThreshold: 1
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -147,9 +184,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Outlasts an election.
+          # Outlasts an election. With /readyz instead, clients reach only nodes that serve all their tables.
           readinessProbe:
-            httpGet: {scheme: HTTPS, port: admin, path: /readyz}
+            httpGet: {scheme: HTTPS, port: admin, path: /servingz}
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 3

@@ -91,7 +91,11 @@ in_pod 0 "$capstan" kv put apple red --table fruit --deadline 30 || fail "no wri
 said "founded, although no name resolved at the start"
 
 in_pod 0 "$deploy/before-stop.sh" || fail "the hook holds back a pod of a healthy cluster"
+admin_addresses=()
+for n in 0 1 2; do admin_addresses+=("127.0.0.1:$(admin_port "${native[n]}")"); done
+await "the guard to allow an eviction" "$deploy/all-ready.sh" "${admin_addresses[@]}"
 stop_pods 0
+! "$deploy/all-ready.sh" "${admin_addresses[@]}" || fail "the guard allows a second eviction"
 in_pod 1 "$deploy/before-stop.sh" &
 hook=$!
 sleep 10

@@ -28,7 +28,7 @@ record AdminGuard(NodeSecurity security, RefusalListener refusals) {
     private static final String BASIC = "Basic ";
 
     /// The probes of orchestrators cannot log in.
-    private static final List<String> OPEN_PAGES = List.of("/livez", "/readyz");
+    private static final List<String> OPEN_PAGES = List.of("/livez", "/readyz", "/servingz");
 
     private static final Duration STREAM_CHECK_INTERVAL = Duration.ofMillis(500);
 

@@ -105,7 +105,11 @@ final class AdminHandlers {
                                             PROMETHEUS,
                                             telemetry.metrics().scrape()));
             case "/logs" -> respond(what, () -> log(what));
-            case "/readyz" -> respondWithStatus(what, now -> readiness(now, what));
+            case "/readyz" ->
+                    respondWithStatus(what, now -> readiness(Readiness.missing(now), what));
+            case "/servingz" ->
+                    respondWithStatus(
+                            what, now -> readiness(Readiness.missingToServeSome(now), what));
             case "/safe-to-stop" ->
                     what.isRead() ? respondWithSafety() : completed(wrongMethod(what));
             case "/status" ->
@@ -172,8 +176,8 @@ final class AdminHandlers {
                 "the node did not report its status within " + STATUS_TIMEOUT_SECONDS + " s");
     }
 
-    private AdminResponse readiness(NodeStatus now, AdminQuery what) {
-        List<String> missing = stopping ? List.of("the node is stopping") : Readiness.missing(now);
+    private AdminResponse readiness(List<String> ofStatus, AdminQuery what) {
+        List<String> missing = stopping ? List.of("the node is stopping") : ofStatus;
         if (!started && missing.isEmpty())
             missing = List.of("the other nodes have not accepted this process yet");
         return checkResponse(

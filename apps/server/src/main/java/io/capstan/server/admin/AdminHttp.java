@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 ///
 /// - `/livez`: the process runs.
 /// - `/readyz`: 200 if the node serves requests ([Readiness]), otherwise 503 with the reasons.
+/// - `/servingz`: the same, but 200 also if it serves only available tables.
 /// - `/safe-to-stop`: 200 if every shard would go on serving without this node ([StopSafety]).
 /// - `/status`: the node's status as JSON.
 /// - `/balance`: the shares of the nodes and the plan of the balancer, as JSON.

@@ -1,5 +1,7 @@
 package io.capstan.server.health;
 
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
 import java.util.ArrayList;
@@ -34,6 +36,36 @@ public final class Readiness {
                                             + " "
                                             + fault.describe()));
         return missing;
+    }
+
+    /// The same, but a node also passes if it takes the reads and writes of some leaderless shard.
+    public static List<String> missingToServeSome(NodeStatus status) {
+        boolean servesSome =
+                status.stopped().isEmpty()
+                        && status.catalogVersion() != 0
+                        && status.replicas().stream()
+                                .anyMatch(replica -> servesWithoutLeader(replica, status));
+        return servesSome ? List.of() : missing(status);
+    }
+
+    private static boolean servesWithoutLeader(ReplicaStatus replica, NodeStatus status) {
+        if (!replica.isLeaderless()
+                || !replica.failure().isEmpty()
+                || replica.status().role().isCatchingUp()) return false;
+        TablePolicy policy = replica.policy().orElseThrow();
+        long reached =
+                replica.descriptor().members().stream()
+                        .filter(member ->
+                                status.peers().stream()
+                                        .noneMatch(peer ->
+                                                peer.id().equals(member.node())
+                                                        && peer.liveness() == Liveness.DEAD))
+                        .count();
+        return policy.quorum()
+                .filter(quorums ->
+                        reached >= quorums.readQuorum().resolve(policy.replicas())
+                                && reached >= quorums.writeQuorum().resolve(policy.replicas()))
+                .isPresent();
     }
 
     private static boolean followsLeaderOn(NodeStatus.PeerStatus peer, NodeStatus status) {

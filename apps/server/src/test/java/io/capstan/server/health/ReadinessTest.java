@@ -8,6 +8,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.KeyRange;
@@ -19,6 +20,7 @@ import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.ReplicaRole;
 import io.capstan.kernel.actor.ResourcePressure;
+import io.capstan.node.Protocols;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.PeerStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
@@ -32,6 +34,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests `/readyz` and `/safe-to-stop` of one node of three.
 class ReadinessTest {
@@ -70,11 +74,14 @@ class ReadinessTest {
     }
 
     private static NodeStatus status(ReplicaStatus replica, Liveness second, Liveness third) {
-        return status(replica, second, third, Optional.empty());
+        return status(List.of(replica), second, third, Optional.empty());
     }
 
     private static NodeStatus status(
-            ReplicaStatus replica, Liveness second, Liveness third, Optional<LinkFault> toSecond) {
+            List<ReplicaStatus> replicas,
+            Liveness second,
+            Liveness third,
+            Optional<LinkFault> toSecond) {
         return new NodeStatus(
                 node(1),
                 "n1",
@@ -83,7 +90,7 @@ class ReadinessTest {
                 4,
                 "",
                 ResourcePressure.Level.NORMAL,
-                List.of(replica),
+                replicas,
                 List.of(),
                 List.of(
                         new PeerStatus(
@@ -114,7 +121,11 @@ class ReadinessTest {
     }
 
     private static NodeStatus withLinkToLeader(LinkFault fault) {
-        return status(replica(3, node(2), ""), Liveness.ALIVE, Liveness.ALIVE, Optional.of(fault));
+        return status(
+                List.of(replica(3, node(2), "")),
+                Liveness.ALIVE,
+                Liveness.ALIVE,
+                Optional.of(fault));
     }
 
     @Test
@@ -125,6 +136,34 @@ class ReadinessTest {
                 .singleElement()
                 .asString()
                 .contains("the link to the leader n2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"multi_primary, true", "quorum, false"})
+    void aNodeThatIsCutOffServesSomethingIfATableNeedsNoOtherNode(
+            String replication, boolean serves) {
+        var table =
+                (PolicyCheck.Accepted)
+                        Protocols.REGISTRY.parse(
+                                Map.of("replication", replication, "conflict", "lww"));
+        ReplicaStatus consistent = replica(3, NodeId.NONE, "");
+        var available =
+                new ReplicaStatus(
+                        consistent.address(),
+                        shard(3),
+                        consistent.status(),
+                        "",
+                        Optional.of(table.policy()),
+                        QuorumNeeds.NONE);
+        NodeStatus alone =
+                status(
+                        List.of(consistent, available),
+                        Liveness.DEAD,
+                        Liveness.DEAD,
+                        Optional.empty());
+        assertThat(Readiness.missing(alone)).isNotEmpty();
+        assertThat(Readiness.missingToServeSome(alone))
+                .isEqualTo(serves ? List.of() : Readiness.missing(alone));
     }
 
     @Test

@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# The probe of the guard in capstan.yaml. It passes if every address of these names answers /readyz with 200.
+#   all-ready.sh HOST:PORT...
+set -euo pipefail
+
+for target in "$@"; do
+    addresses=$(getent ahosts "${target%:*}" | awk '$2 == "STREAM" { print $1 ~ /:/ ? "[" $1 "]" : $1 }')
+    for address in $addresses; do
+        # Like the kubelet's probes, it sends no secret and checks no certificate.
+        curl -sSkg --fail-with-body --max-time 3 --noproxy '*' "https://$address:${target##*:}/readyz"
+    done
+done
