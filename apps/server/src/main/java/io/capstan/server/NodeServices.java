@@ -19,6 +19,7 @@ import io.capstan.server.postgres.NodeSessions;
 import io.capstan.server.postgres.NodeSql;
 import io.capstan.server.postgres.PeerSessions;
 import io.capstan.server.postgres.SessionPages;
+import io.capstan.server.postgres.SpareValuesFile;
 import io.capstan.server.saga.NodeSagas;
 import io.capstan.server.secret.NodeSecrets;
 import io.capstan.server.secret.SecretService;
@@ -84,6 +85,8 @@ final class NodeServices {
         node.telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
         NodeMetrics metrics = node.telemetry.metrics();
         metrics.registerMemory(node.memory, sqlSessions.memory());
+        metrics.registerCounter(
+                NodeMetrics.ExternalCounter.SQL_CONFLICTS, sqlSessions, ClusterSessions::conflicts);
         metrics.registerSqlStatements(openSessions.statements());
         all.forEach(service -> service.registerMetrics(metrics));
     }
@@ -96,6 +99,7 @@ final class NodeServices {
                 node.memory,
                 new TemporaryFolder(node.settings.data(), node.settings.sql().temporaryBytes()),
                 () -> LogFiles.in(node.settings.data()),
+                new SpareValuesFile(node.settings.data()),
                 openSessions,
                 new PeerSessions(node::status, new PeerHttp(node.security)),
                 node.host.jobLeases(),

@@ -8,6 +8,8 @@ import io.capstan.junit.CapstanExtension;
 import io.capstan.junit.TestCluster;
 import jakarta.persistence.PersistenceException;
 import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -53,6 +55,24 @@ class ShopTest {
         for (Shop side : List.of(eu, us)) {
             until(List.of("rope", "rope"), () -> side.cart("ann"));
             until(Optional.of(2L), () -> side.likes("rope"));
+        }
+    }
+
+    /// `-Dcut=PT5M` makes the cut longer.
+    @Test
+    void theMinorityFillsCartsThroughASmallPoolWhilePurchasesFail(TestCluster cluster)
+            throws Exception {
+        Duration half = Duration.parse(System.getProperty("cut", "PT30S")).dividedBy(2);
+        URI probe = cluster.console().resolve("/servingz");
+        eu.offer("oar", 1);
+        CartItem oar = eu.addToCart("eve", "oar");
+        cluster.cut("eu");
+        new Traffic(eu, probe, oar).requireCartsServed(half, Duration.ofSeconds(10));
+        cluster.stop("eu");
+        cluster.start("eu");
+        try (Shop restarted = shopIn("eu")) {
+            new Traffic(restarted, probe, oar).requireCartsServed(half, Duration.ofSeconds(10));
+            assertThatThrownBy(() -> restarted.buy(oar)).isInstanceOf(PersistenceException.class);
         }
     }
 

@@ -183,12 +183,21 @@ final class OpenRequests {
             fallBack(pending);
             return true;
         }
-        if (refused.code().retry() != ErrorCode.Retry.SAFE) {
+        if (refused.code().retry() != ErrorCode.Retry.SAFE || givesUp(pending, refused)) {
             finish(pending, OutcomeRules.afterRefusal(pending, refused), from, now);
             return true;
         }
         pending.lastRefusal = Optional.of(refused);
         return false;
+    }
+
+    /// A write that may have taken effect goes on, because only the same id can find that out.
+    private boolean givesUp(PendingRequest pending, Refusal refused) {
+        return !session.waitsForAbsentNodes
+                && refused.reason() == Refusal.Reason.NODES_ABSENT
+                && !pending.hasFallback()
+                && !pending.requester.isBackground()
+                && (pending.operation() instanceof Query || !pending.mayHaveTakenEffect());
     }
 
     /// Whether the refusal means that this level is unavailable, and there is a weaker one.

@@ -37,8 +37,14 @@ public final class Session {
     private volatile SessionToken token = SessionToken.NONE;
 
     @Nullable SessionToken substitute;
+    boolean waitsForAbsentNodes = true;
 
     Session() {}
+
+    @Internal
+    public void stopWaitingForAbsentNodes() {
+        waitsForAbsentNodes = false;
+    }
 
     /// Lets the request that `submit` starts carry `other` instead. The session learns only from
     /// its answer.

@@ -210,7 +210,7 @@ public final class BatchReplay {
 
     /// A batch for a converted table was either complete before the switch, or has written nothing.
     private boolean replay(Place place, boolean wantsAll, Predicate<RecordedWrites> isDue) {
-        var log = new BatchLog<>(new CellBatches(client, wantsAll));
+        var log = new BatchLog<>(new CellBatches(client, keyspaces, wantsAll));
         boolean[] isEmpty = {true};
         reader(place, wantsAll)
                 .scan(
@@ -221,11 +221,13 @@ public final class BatchReplay {
                             RecordedWrites record =
                                     CellBatches.recordIn(place.home, row).orElse(null);
                             if (record == null || !isDue.test(record)) return;
-                            var entry = new CellBatches.Entry(place.home, List.of(row.key()));
+                            var entry =
+                                    new CellBatches.Entry(
+                                            place.home, List.of(row.key()), row.value());
                             TableFence.Stage fence =
                                     new KnownFences(client).stageOf(tablesOf(record));
                             if (fence == TableFence.Stage.REPLACED)
-                                new CellBatches(client, wantsAll).delete(entry);
+                                new CellBatches(client, keyspaces, wantsAll).delete(entry);
                             else if (fence.includes(TableFence.Stage.NO_WRITES)
                                     || !attempt(() ->
                                             log.replay(entry, record)

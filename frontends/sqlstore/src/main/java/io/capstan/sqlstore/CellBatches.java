@@ -3,13 +3,16 @@ package io.capstan.sqlstore;
 import io.capstan.client.FinishedRequest;
 import io.capstan.client.Promise;
 import io.capstan.client.ReadOptions;
+import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
 import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOutcome;
@@ -33,8 +36,12 @@ import io.capstan.sqlstore.CellRequests.ShardRows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Where SQL keeps the records of the [BatchLog]. Its calls block, so their promises have ended
 /// when they return.
@@ -46,8 +53,11 @@ import java.util.concurrent.CompletionStage;
 /// A key ends with the batch's id and a number. A large batch beside its rows is staged: records
 /// from 1 on count only while an empty record 0 exists.
 ///
+/// In a main keyspace a process uses its ids again. So a replay changes a record there only if it
+/// is still the one that it has read.
+///
 /// @param asksAllReplicas whether no record may be overlooked
-record CellBatches(CapstanClient client, boolean asksAllReplicas)
+record CellBatches(CapstanClient client, Keyspaces keyspaces, boolean asksAllReplicas)
         implements BatchLog.Store<CellBatches.Entry> {
     /// A batch that takes longer to stage is refused. After twice as long its records are removed.
     private static final Duration MAX_STAGING = Duration.ofMinutes(5);
@@ -59,7 +69,9 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
     private static final int SUFFIX_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
     /// The records of one batch; a replay has one at a time.
-    record Entry(Table home, List<Bytes> keys) {}
+    ///
+    /// @param found the value that the replay has read; null for the batch's own writer
+    record Entry(Table home, List<Bytes> keys, @Nullable Bytes found) {}
 
     static boolean isBesideRows(Table home) {
         return !home.policy().has(Trait.TRANSACTIONS);
@@ -70,7 +82,9 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
     }
 
     List<Mutation.Put> recordsInTransaction(List<ShardRows> writes) {
-        Bytes id = newId(StorageKeys.BATCHES);
+        Bytes id =
+                Objects.requireNonNullElseGet(
+                        keyspaces.cells.freeBatchIds.pollLast(), () -> newId(StorageKeys.BATCHES));
         List<Mutation.Put> rows = new ArrayList<>();
         for (RecordedWrites record : records(writes))
             rows.add(new Mutation.Put(key(id, rows.size()), record.encode()));
@@ -94,6 +108,7 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
         return rows.reversed();
     }
 
+    /// The role of a part is the number of replicas that must take it, or 0 for the table's.
     private List<RecordedWrites> records(List<ShardRows> writes) {
         if (writes.stream()
                 .flatMap(write -> write.rows().stream())
@@ -107,7 +122,9 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
                 writes.stream()
                         .map(write ->
                                 new Part(
-                                        Long.toString(write.table().id().value()), 0, write.rows()))
+                                        Long.toString(write.table().id().value()),
+                                        write.table().replicaCount().number(),
+                                        write.rows()))
                         .toList();
         return CellRequests.inGroups(
                         parts, part -> part.rows().stream().mapToInt(CellRequests::sizeOf).sum())
@@ -126,6 +143,10 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
 
     private static Bytes key(Bytes id, int number) {
         return new WireWriter().raw(id).i32(number).take();
+    }
+
+    private static Bytes idIn(Bytes key) {
+        return key.slice(0, key.length() - Integer.BYTES);
     }
 
     private Duration ageOf(Bytes key) {
@@ -164,8 +185,22 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
         }
     }
 
+    /// Passes on the rows for this table that the records in a main keyspace have.
+    static void forEachCommitted(Table main, TableId table, Consumer<List<Mutation.Put>> rows) {
+        main.scan(
+                StorageKeys.BATCHES,
+                StorageKeys.BATCHES.prefixEnd(),
+                ReadOptions.at(Consistency.LINEARIZABLE),
+                row ->
+                        recordIn(main, row).stream()
+                                .flatMap(record -> record.parts().stream())
+                                .filter(part -> tableOf(part).equals(table))
+                                .map(Part::rows)
+                                .forEach(rows));
+    }
+
     void finish(Table home, List<Mutation.Put> records, Runnable write) {
-        var entry = new Entry(home, records.stream().map(Mutation.Put::key).toList());
+        var entry = new Entry(home, records.stream().map(Mutation.Put::key).toList(), null);
         new BatchLog<>(this)
                 .finish(
                         entry,
@@ -200,8 +235,9 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
         Bytes key = entry.keys.getFirst();
         if (!isBesideRows(home))
             return home.get(key, ReadOptions.at(Consistency.LINEARIZABLE))
-                    .flatMap(row -> recordIn(home, row));
-        Bytes id = key.slice(0, key.length() - Integer.BYTES);
+                    .flatMap(row -> recordIn(home, row))
+                    .filter(record -> record.time() == seen.time());
+        Bytes id = idIn(key);
         boolean isYoung = ageOf(key).compareTo(home.policy().versionAge()) < 0;
         ReplicaCount count =
                 asksAllReplicas
@@ -241,6 +277,9 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
                                 client.send(
                                         tableOf(part),
                                         Consistency.LINEARIZABLE,
+                                        part.role() == 0
+                                                ? ReplicaCount.AS_TABLE
+                                                : ReplicaCount.exactly(part.role()),
                                         CellRequests.command(part.rows(), RowRoom.PROMISED)))
                         .toList();
         for (int i = 0; i < parts.size(); i++) {
@@ -273,19 +312,42 @@ record CellBatches(CapstanClient client, boolean asksAllReplicas)
 
     @Override
     public void delete(Entry entry) {
-        for (Bytes key : entry.keys) {
+        if (isBesideRows(entry.home))
+            for (Bytes key : entry.keys) {
+                var _ = entry.home.putAsync(key, Cells.of(Cell.rowDeletion(0)).encode());
+            }
+        else if (entry.found != null)
+            changeIfAsFound(entry, new Mutation.Delete(entry.keys.getFirst()));
+        else deleteOwn(entry);
+    }
+
+    /// After a failure the id stays unused, since the deletion may still arrive.
+    private void deleteOwn(Entry entry) {
+        CompletionStage<?> deleted = CompletableFuture.completedFuture(true);
+        for (Bytes key : entry.keys)
+            deleted = deleted.thenCombine(entry.home.deleteAsync(key), (_, _) -> true);
+        if (keyspaces.version.has(Feature.REUSED_BATCH_KEYS)) {
             var _ =
-                    isBesideRows(entry.home)
-                            ? entry.home.putAsync(key, Cells.of(Cell.rowDeletion(0)).encode())
-                            : entry.home.deleteAsync(key);
+                    deleted.thenRun(
+                            () -> keyspaces.cells.freeBatchIds.add(idIn(entry.keys.getFirst())));
         }
+    }
+
+    private static void changeIfAsFound(Entry entry, Mutation change) {
+        var _ =
+                entry.home.command(
+                        Requests.operation(
+                                List.of(
+                                        new Condition.ValueIs(
+                                                change.key(), Objects.requireNonNull(entry.found))),
+                                List.of(change)));
     }
 
     @Override
     public void replace(Entry entry, RecordedWrites rest) {
-        var _ =
-                entry.home.putAsync(
-                        entry.keys.getFirst(),
-                        isBesideRows(entry.home) ? asCells(rest) : rest.encode());
+        Bytes key = entry.keys.getFirst();
+        if (isBesideRows(entry.home)) {
+            var _ = entry.home.putAsync(key, asCells(rest));
+        } else changeIfAsFound(entry, new Mutation.Put(key, rest.encode()));
     }
 }

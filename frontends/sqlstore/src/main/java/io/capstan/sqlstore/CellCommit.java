@@ -12,6 +12,7 @@ import io.capstan.kernel.cell.RowRoom;
 import io.capstan.sql.store.KvCells.RowWrite;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.ReadSession;
 import io.capstan.sqlstore.CellRequests.ShardRows;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ final class CellCommit {
     private final CellRequests requests;
     private final CounterTotals counters;
     private final List<RowWrite> rows;
+    private final ReadSession session;
 
     /// With the cells that this commit gives their rows.
     private final Map<CounterTotals.Total, Cells> totals = new LinkedHashMap<>();
@@ -60,7 +62,9 @@ final class CellCommit {
             ClusterCells cells,
             CellRequests requests,
             CounterTotals counters,
-            List<RowWrite> rows) {
+            List<RowWrite> rows,
+            ReadSession session) {
+        this.session = session;
         this.cells = cells;
         this.requests = requests;
         this.counters = counters;
@@ -214,11 +218,13 @@ final class CellCommit {
         decide(() ->
                 cells.run(() ->
                         requests.write(
-                                "decision",
-                                List.of(write),
-                                part ->
-                                        part.send(
-                                                table -> table.withDeadline(left), Bytes.EMPTY))));
+                                        "decision",
+                                        List.of(write),
+                                        part ->
+                                                part.send(
+                                                        table -> table.withDeadline(left),
+                                                        Bytes.EMPTY))
+                                .forEach(session::wrote)));
     }
 
     private void decide(Runnable decision) {
@@ -239,9 +245,10 @@ final class CellCommit {
                     records,
                     () ->
                             requests.write(
-                                    "rows",
-                                    writes,
-                                    part -> part.send(table -> table, RowRoom.PROMISED)));
+                                            "rows",
+                                            writes,
+                                            part -> part.send(table -> table, RowRoom.PROMISED))
+                                    .forEach(session::wrote));
         } catch (CapstanException failure) {
             throw new KvException(
                     KvException.Kind.UNKNOWN_COMMIT,
@@ -263,6 +270,7 @@ final class CellCommit {
 
     private void succeed() {
         isDone = true;
+        for (RowWrite row : rows) cells.countConflicts(row.conflicts());
         mayTakeEffect = false;
         totals.forEach(CounterTotals.Total::note);
         close();
@@ -270,6 +278,7 @@ final class CellCommit {
     }
 
     void close() {
+        cells.noteWrites(rows);
         if (turn != null) turn.complete(false);
         totals.keySet().forEach(mayTakeEffect ? counters::retire : counters::release);
         totals.clear();

@@ -111,8 +111,9 @@ final class CellRequests {
     }
 
     /// For requests whose outcome must be reported.
-    <T> void write(Object call, List<T> items, Function<T, CompletionStage<Outcome.Done>> send) {
-        var _ = run(call, items, send, false);
+    <T> List<Outcome.Done> write(
+            Object call, List<T> items, Function<T, CompletionStage<Outcome.Done>> send) {
+        return run(call, items, send, false);
     }
 
     private <T> List<Outcome.Done> run(

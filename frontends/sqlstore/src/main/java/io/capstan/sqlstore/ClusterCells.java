@@ -2,10 +2,14 @@ package io.capstan.sqlstore;
 
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableFence;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
@@ -13,15 +17,18 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.RowRoom;
 import io.capstan.placement.ShardRanges;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
+import io.capstan.sql.cell.Slots;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.ReadLevel;
+import io.capstan.sql.store.ReadSession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -31,6 +38,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The keyspaces of cells of one database, for one transaction or job.
@@ -54,6 +63,7 @@ final class ClusterCells implements KvCells {
 
     private final WriteWindows windows;
     private @Nullable CellCommit commit;
+    private boolean needsOverlappingQuorums;
 
     ClusterCells(
             CapstanClient client,
@@ -78,7 +88,56 @@ final class ClusterCells implements KvCells {
 
     Table table(String keyspace) {
         return tables.computeIfAbsent(
-                keyspace, _ -> keyspaces.callOnAnyThread(() -> keyspaces.table(keyspace)));
+                keyspace,
+                _ -> keyspaces.callOnAnyThread(() -> withQuorums(keyspaces.table(keyspace))));
+    }
+
+    @Override
+    public void useOverlappingQuorums() {
+        needsOverlappingQuorums = true;
+    }
+
+    private Table withQuorums(Table table) {
+        if (!needsOverlappingQuorums
+                || !CellBatches.isBesideRows(table)
+                || quorumsOverlap(table.policy())) return table;
+        int replicas = table.policy().replicas();
+        return table.withReplicas(
+                ReplicaCount.exactly(
+                        Math.max(
+                                ReplicaCount.MAJORITY.resolve(replicas),
+                                table.policy()
+                                        .quorum()
+                                        .orElseThrow()
+                                        .writeQuorum()
+                                        .resolve(replicas))));
+    }
+
+    private static boolean quorumsOverlap(TablePolicy policy) {
+        QuorumPolicy quorums = policy.quorum().orElseThrow();
+        return quorums.readQuorum().resolve(policy.replicas())
+                        + quorums.writeQuorum().resolve(policy.replicas())
+                > policy.replicas();
+    }
+
+    @Override
+    public void completeCommits(String keyspace, Predicate<Bytes> isWanted) {
+        Table table = table(keyspace);
+        if (!needsOverlappingQuorums && !quorumsOverlap(table.policy())) return;
+        requireThread();
+        withoutEffect(() ->
+                CellBatches.forEachCommitted(
+                        table(main),
+                        table.id(),
+                        rows ->
+                                requests.ask(
+                                        "committed",
+                                        CellRequests.byShard(
+                                                table,
+                                                rows.stream()
+                                                        .filter(row -> isWanted.test(row.key()))
+                                                        .toList()),
+                                        part -> part.send(same -> same, RowRoom.PROMISED))));
     }
 
     /// The deadline for the request that decides a commit of these rows.
@@ -161,7 +220,13 @@ final class ClusterCells implements KvCells {
                                 requests.ask(
                                         queries,
                                         queries,
-                                        query -> new LevelReads(client).read(table, query, level)))
+                                        query ->
+                                                new LevelReads(client)
+                                                        .readCells(
+                                                                table,
+                                                                query,
+                                                                level,
+                                                                keyspaces.cells)))
                 .stream()
                 .map(done -> (Result.Rows) done.result())
                 .toList();
@@ -211,20 +276,28 @@ final class ClusterCells implements KvCells {
     }
 
     @Override
-    public void write(List<KvCells.RowWrite> rows) {
-        begin(rows).alone(new CellBatches(client, false));
+    public void write(List<KvCells.RowWrite> rows, ReadSession session) {
+        begin(rows, session).alone(new CellBatches(client, keyspaces, false));
     }
 
     @Override
     public void writeWith(
-            List<KvCells.RowWrite> rows, KvTransaction transaction, Runnable commitStore) {
+            List<KvCells.RowWrite> rows,
+            ReadSession session,
+            KvTransaction transaction,
+            Runnable commitStore) {
         requireThread();
-        begin(rows).with(new CellBatches(client, false), table(main), transaction, commitStore);
+        begin(rows, session)
+                .with(
+                        new CellBatches(client, keyspaces, false),
+                        table(main),
+                        transaction,
+                        commitStore);
     }
 
-    private CellCommit begin(List<KvCells.RowWrite> rows) {
+    private CellCommit begin(List<KvCells.RowWrite> rows, ReadSession session) {
         onWrite.run();
-        if (commit == null) commit = new CellCommit(this, requests, counters, rows);
+        if (commit == null) commit = new CellCommit(this, requests, counters, rows, session);
         return commit;
     }
 
@@ -277,11 +350,7 @@ final class ClusterCells implements KvCells {
                         .map(row ->
                                 new Mutation.Put(
                                         row.key(),
-                                        Cells.of(
-                                                        Cell.rowDeletion(
-                                                                RowCells.newestTimestamp(
-                                                                        Cells.decode(row.value()))))
-                                                .encode()))
+                                        RowCells.erasure(Cells.decode(row.value())).encode()))
                         .toList();
         keyspaces.run(() ->
                 requests.ask(
@@ -293,6 +362,35 @@ final class ClusterCells implements KvCells {
     @Override
     public int randomInt() {
         return (int) client.runtime().randomLong();
+    }
+
+    @Override
+    public Slots slots() {
+        return keyspaces.cells.slots;
+    }
+
+    @Override
+    public List<String> nodeNames() {
+        ClusterCatalog catalog = client.catalog(ReadOptions.at(Consistency.EVENTUAL));
+        return keyspaces.call(() ->
+                Stream.concat(catalog.nodes().stream(), catalog.removedNodes().stream())
+                        .map(NodeEntry::name)
+                        .distinct()
+                        .toList());
+    }
+
+    void noteWrites(List<KvCells.RowWrite> rows) {
+        for (KvCells.RowWrite row : rows) keyspaces.cells.noteWrite(row.keyspace());
+    }
+
+    @Override
+    public boolean takeWritten(String keyspace) {
+        return keyspaces.cells.takeWritten(keyspace);
+    }
+
+    @Override
+    public void countConflicts(int count) {
+        if (count > 0) keyspaces.cells.conflicts.add(count);
     }
 
     /// Call it just before a batch is logged. A conversion waits for the batches of its table.

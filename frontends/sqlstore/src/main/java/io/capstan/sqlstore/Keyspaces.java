@@ -59,15 +59,27 @@ public final class Keyspaces {
     private final ProtocolRegistry protocols;
     final LeaderWatches watches;
     final KnownVersion version;
+    final NodeCells cells;
     private final DatabaseNames databases = new DatabaseNames();
     private volatile List<Keyspace> lastListed = List.of();
     private volatile Map<String, Table> tables = new ConcurrentHashMap<>();
 
+    /// For a process that is no node.
     public Keyspaces(CapstanClient client, ProtocolRegistry protocols) {
+        this(client, protocols, "");
+    }
+
+    public Keyspaces(CapstanClient client, ProtocolRegistry protocols, String node) {
+        cells = new NodeCells(client.runtime(), node);
         this.client = client;
         this.protocols = protocols;
         watches = new LeaderWatches(client.runtime());
         version = new KnownVersion(client);
+    }
+
+    /// How many conflicts of available tables this process has recorded or discarded.
+    public long conflicts() {
+        return cells.conflicts.sum();
     }
 
     ProtocolRegistry protocols() {

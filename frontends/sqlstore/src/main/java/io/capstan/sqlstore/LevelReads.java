@@ -3,14 +3,20 @@ package io.capstan.sqlstore;
 import io.capstan.client.FinishedRequest;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
+import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
@@ -18,8 +24,10 @@ import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.store.ReadSession;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends reads outside snapshots with the level, the fallbacks and the token of their connection,
@@ -27,6 +35,11 @@ import org.jspecify.annotations.Nullable;
 record LevelReads(CapstanClient client) {
     /// Half of it goes to the level before the fallback.
     private static final Duration TIME_PER_FALLBACK = Duration.ofSeconds(3);
+
+    /// An empty token would stand for that of the node's session.
+    private static final SessionToken NOTHING_SEEN =
+            SessionToken.NONE.advance(
+                    ShardId.SYSTEM, ReadPosition.atIndex(0, HybridTime.ZERO), HybridTime.ZERO);
 
     CompletionStage<Outcome.Done> read(Table table, Query query, ReadLevel level) {
         int fallbacks = level.choice() == null ? 0 : level.choice().fallbacks().size();
@@ -39,6 +52,43 @@ record LevelReads(CapstanClient client) {
                                 ? CapstanClient.DEFAULT_DEADLINE
                                 : TIME_PER_FALLBACK.multipliedBy(fallbacks))
                 .thenApply(result -> finish(result, receiver));
+    }
+
+    /// At a table's own `read_your_writes`, the writes of the node's other connections are only
+    /// preferred. If absent nodes have them, the read includes the connection's own writes and its
+    /// token, and its receipt says `eventual`.
+    CompletionStage<Outcome.Done> readCells(
+            Table table, Query query, ReadLevel level, NodeCells node) {
+        if (level.choice() != null || !table.defaultLevel().equals(Consistency.READ_YOUR_WRITES))
+            return read(table, query, level);
+        Consumer<ReadSession.Receipt> receiver = level.session().receiver();
+        SessionToken written = level.session().written();
+        SessionToken carried = level.session().carried();
+        Supplier<CompletionStage<Outcome.Done>> asConnection =
+                () ->
+                        table.sendWithToken(
+                                        query,
+                                        ReadOptions.DEFAULT,
+                                        NOTHING_SEEN.merge(written).merge(carried))
+                                .thenApply(result ->
+                                        finish(
+                                                result,
+                                                receipt ->
+                                                        receiver.accept(
+                                                                new ReadSession.Receipt(
+                                                                        Consistency.EVENTUAL,
+                                                                        receipt.staleness()))));
+        if (node.isSessionOutOfReach(table.id())) return asConnection.get();
+        return read(table, query, level)
+                .exceptionallyCompose(failure -> {
+                    if (!(failure.getCause() instanceof CapstanException known)
+                            || known.refusal()
+                                    .filter(refusal ->
+                                            refusal.reason() == Refusal.Reason.NODES_ABSENT)
+                                    .isEmpty()) return CompletableFuture.failedFuture(failure);
+                    node.noteSessionOutOfReach(table.id());
+                    return asConnection.get();
+                });
     }
 
     CompletionStage<FinishedRequest> start(

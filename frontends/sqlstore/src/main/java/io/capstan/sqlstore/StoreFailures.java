@@ -26,7 +26,7 @@ public final class StoreFailures {
                             Kind.SNAPSHOT_TOO_OLD,
                             "snapshot too old: the versions of rows that it reads are gone from shard "
                                     + refusal.subject());
-            case TABLE_REPLACED, ALREADY_LEADER, MISSPELLED, NONE ->
+            case TABLE_REPLACED, ALREADY_LEADER, MISSPELLED, NODES_ABSENT, NONE ->
                     new KvException(kind(refusal.code()), message, refusal.retryAfter());
         };
     }

@@ -45,7 +45,9 @@ import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlAttempt;
 import io.capstan.sqlsim.program.SqlAudit;
 import io.capstan.sqlsim.program.SqlRun;
+import io.capstan.sqlsim.program.StatementPairs;
 import io.capstan.sqlsim.program.Tenants;
+import io.capstan.sqlsim.program.Trails;
 import io.capstan.sqlsim.program.TravellingUsers;
 import io.capstan.sqlsim.program.Votes;
 import java.util.ArrayList;
@@ -130,7 +132,10 @@ final class SqlLoad implements ClientLoad {
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
         checksService = chosen == SqlPlan.Programs.SERVICE;
         checksLevels = chosen == SqlPlan.Programs.LEVELS;
-        hasAvailableTables = chosen == SqlPlan.Programs.AVAILABLE || checksLevels;
+        hasAvailableTables =
+                chosen == SqlPlan.Programs.AVAILABLE
+                        || chosen == SqlPlan.Programs.CONFLICTS
+                        || checksLevels;
         needsNewestVersion =
                 hasDirectories
                         || hasAvailableTables
@@ -147,6 +152,7 @@ final class SqlLoad implements ClientLoad {
                         case SESSIONS -> SessionPrograms.all();
                         case CONVERSIONS -> List.of(new ConvertedTables());
                         case AVAILABLE -> List.of(new Votes(run), new AvailableCarts(run));
+                        case CONFLICTS -> List.of(new StatementPairs(run), new Trails(run));
                         case LOOKUPS -> List.of(new Members());
                         case DROPS -> List.of(new ClearedBins(run));
                         case VALUES -> List.of(new LargeDocuments());

@@ -5,6 +5,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.sim.world.World;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sqlsim.process.SimulatedSpareValues;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.SqlAttempt;
@@ -26,7 +27,7 @@ final class SqlNodes {
     /// A cleaner must often be overtaken by a restore.
     private static final double CLEANER_STALL_CHANCE = 0.1;
 
-    private static final WaitLimit CLEANER_LIMIT =
+    static final WaitLimit CLEANER_LIMIT =
             new WaitLimit() {
                 @Override
                 public void check() {}
@@ -42,6 +43,7 @@ final class SqlNodes {
     private final Consumer<Throwable> onFailure;
     private final SortedMap<Integer, SqlProcess> processes = new TreeMap<>();
     private final List<SqlConnection> idleConnections = new ArrayList<>();
+    private final SortedMap<Integer, SimulatedSpareValues> spareValues = new TreeMap<>();
     private boolean cleans = true;
     private int runningCleaners;
     private boolean closed;
@@ -74,6 +76,7 @@ final class SqlNodes {
                         run.reshards(),
                         onFailure);
         processes.put(place, process);
+        process.useSpareValues(spareValues.computeIfAbsent(place, _ -> new SimulatedSpareValues()));
         process.keepRefreshing();
         process.startThread(
                 CLEANER_STALL_CHANCE,

@@ -37,6 +37,7 @@ import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlMark;
 import io.capstan.sqlsim.program.SqlRun;
 import io.capstan.sqlsim.program.Tenants;
+import io.capstan.sqlsim.program.Trails;
 import io.capstan.sqlsim.program.TravellingUsers;
 import io.capstan.sqlsim.program.Votes;
 import io.capstan.sqlsim.saga.SagaWorkload;
@@ -62,9 +63,9 @@ public record SqlPlan(
         boolean hasOperator,
         Programs programs)
         implements ExternalWorkload {
-    /// The usual programs, the [SessionPrograms], [KeptLocks], [Votes], [ConvertedTables],
-    /// [FreshCounters], [ClearedBins], [LargeDocuments], [Members], the [ObjectPrograms], or lists
-    /// and then a [LastingFault].
+    /// The usual programs, the [SessionPrograms], [KeptLocks], [Votes], [Trails],
+    /// [ConvertedTables], [FreshCounters], [ClearedBins], [LargeDocuments], [Members], the
+    /// [ObjectPrograms], or lists and then a [LastingFault].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
@@ -72,6 +73,7 @@ public record SqlPlan(
         CONVERSIONS("sql-conversions"),
         FRESH("sql-fresh"),
         AVAILABLE("sql-available"),
+        CONFLICTS("sql-conflicts"),
         LEVELS("sql-levels"),
         DROPS("sql-drops"),
         VALUES("sql-values"),
@@ -164,6 +166,7 @@ public record SqlPlan(
                                     case SESSIONS -> SessionPrograms.Mark.values();
                                     case CONVERSIONS -> ConvertedTables.Mark.values();
                                     case AVAILABLE -> Votes.Mark.values();
+                                    case CONFLICTS -> Trails.Mark.values();
                                     case LOOKUPS -> Members.Mark.values();
                                     case DROPS -> ClearedBins.Mark.values();
                                     case VALUES -> LargeDocuments.Mark.values();

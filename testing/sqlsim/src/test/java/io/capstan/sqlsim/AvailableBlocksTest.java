@@ -83,6 +83,23 @@ class AvailableBlocksTest extends AvailableCases {
     }
 
     @Test
+    void theNextHolderOfALockSeesTheRowsOfACommitWhoseNodeStandsStill() {
+        run(
+                here,
+                "create table users as select 1 as id",
+                "create table t (id int primary key, a int) with (replication = quorum, shards = 1)",
+                "insert into t values (1, 0)");
+        String[] turn = {
+            "begin",
+            "select id from users for update",
+            "update t set a = a + 1 where id = 1 returning a"
+        };
+        run(here, turn);
+        commitUntil(1);
+        assertThat(run(there, turn)).containsExactly(2L);
+    }
+
+    @Test
     void aDeletionOutlivesABatchWhoseRecordIsAway() {
         create("a int", ", replicas = 1, version_age = '2s'");
         NodeId home =
@@ -203,6 +220,10 @@ class AvailableBlocksTest extends AvailableCases {
         assertFails("0A000", "alter table t add foreign key (a) references t");
         assertFails("0A000", "begin", "table t for update");
         assertFails("0A000", "begin isolation level serializable", "insert into t values (1)");
+        assertFails(
+                "0A000",
+                "set default_transaction_isolation = serializable",
+                "insert into t values (1)");
         assertFails("23514", "alter table t add c int default 0 check (c > 0)");
         assertFails("22023", "create table u (id int primary key, n int) with (counters = n)");
         assertFails(

@@ -37,7 +37,7 @@ class MergedRowsTest extends AvailableCases {
     void onlyChangedColumnsAndThoseTiedToThemAreWritten() {
         create(
                 "a int, b int, low int, high int, span int generated always as (high - low) stored, check (low < high)",
-                "",
+                ", updates = changed",
                 "insert into t values (1, 0, 0, 0, 9)");
         apart("update t set a = 1, b = 0, low = 7", "update t set a = 0, b = 2, high = 3");
         assertEverywhere("table t", "1|1|2|0|3|3");
@@ -52,6 +52,60 @@ class MergedRowsTest extends AvailableCases {
                 "insert into t values (1, 0, 0, 0)");
         apart("update t set a = 1, b = 1", "update t set a = 0, b = coalesce(null, b)");
         assertEverywhere("select * from t where a = 0", "1|0|1|0");
+    }
+
+    @Test
+    void anAssignedColumnIsWrittenWhateverItsValueSeemedToBe() {
+        create("amount int, currency text", "", "insert into t values (1, 10, 'EUR')");
+        apart(
+                "update t set amount = 2000, currency = 'JPY'",
+                "update t set amount = 12, currency = 'EUR'");
+        assertEverywhere("table t", "1|12|EUR");
+    }
+
+    @Test
+    void underEarlierRulesATableComparesWholeRowsUntilItGetsTheOption() {
+        run(here, "alter database capstan set capstan.earlier_rules = on");
+        create("a int, b int", "", "insert into t values (1, 0, 0)");
+        apart("update t set a = 1, b = 0", "update t set a = 0, b = 2");
+        assertEverywhere("table t", "1|1|2");
+        assertFails("22023", "alter table t set (updates = sometimes)");
+        assertFails("22023", "create table u (id int) with (updates = changed)");
+        run(here, "alter table t set (updates = assigned)");
+        apart("update t set a = 3, b = 2", "update t set a = 1, b = 4");
+        assertEverywhere("table t", "1|1|4");
+    }
+
+    @Test
+    void aConditionalInsertLeavesWhatItWouldNotHaveWritten() {
+        create("a int default 9, b int default 9", "", "create index on t (a)");
+        apart(
+                "insert into t values (1, 1, 1), (2, 1, 1); insert into t values (3, 1, 1) on conflict do nothing; update t set a = 2",
+                "insert into t values (1), (3) on conflict do nothing; insert into t (id, b) values (2, 5) on conflict (id) do update set b = excluded.b");
+        assertEverywhere("select * from t where a = 2 order by id", "1|2|1 2|2|5 3|2|1");
+    }
+
+    @Test
+    void aConditionalInsertTakesNothingFromADeletedRow() {
+        create("a int", "", "insert into t values (1, 0)");
+        apart("delete from t", "update t set a = 1");
+        run(here, "insert into t values (1, 2) on conflict do nothing");
+        assertThat(rows(here, "table t")).isEqualTo("1|2");
+    }
+
+    @Test
+    void assigningACounterReplacesTheIncrementsThatItHasRead() {
+        create(
+                "n int",
+                ", counters = n",
+                "insert into t select generate_series(1, 4), 4",
+                "update t set n = n + 6");
+        String both =
+                "update t set n = (select 0) where id = 1; update t set n = (select t.n + 1) where id = 3; update t set (n) = (select t.n + 1) where id = 4; merge into t using (select 5 as k) s on id = k when matched then update set n = n + 1 when not matched then insert values (k, 1); ";
+        apart(
+                both + "update t set n = n + 1 where id = 2",
+                both + "update t set n = 0 where id = 2");
+        assertEverywhere("select n from t order by id", "0 1 12 12 2");
     }
 
     @Test

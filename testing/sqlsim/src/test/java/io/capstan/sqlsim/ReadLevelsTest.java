@@ -112,7 +112,7 @@ class ReadLevelsTest extends RegionCases {
 
     @Test
     @Tag("slow")
-    void aRoutineDoesNotCopyOldRowsIntoAnAvailableTable() {
+    void aRoutineThatWritesAnAvailableTableReadsAtTheChosenLevel() {
         run(
                 central,
                 "create table carts (id int primary key) with (replication = 'multi_primary', shards = 1)",
@@ -128,9 +128,10 @@ class ReadLevelsTest extends RegionCases {
                 "select runs('insert into carts values (7)') from prices");
         for (String write :
                 List.of("insert into carts select n from orders", "insert into checked values (1)"))
-            assertThat(failure(app, "select runs('" + write + "') from prices"))
-                    .as(write)
-                    .startsWith("57P03");
+            run(app, "select runs('" + write + "') from prices");
+        assertThat(run(app, "select id from carts order by id")).containsExactly(1L, 7L);
+        assertThat(failure(app, "select runs('delete from orders') from prices"))
+                .startsWith("57P03");
     }
 
     @Test
@@ -193,6 +194,7 @@ class ReadLevelsTest extends RegionCases {
                 .containsExactly(1L);
         assertThat(text(user, LEVEL)).isEqualTo("eventual");
         world.heal();
+        pass(1);
         assertThat(run(user, "select n from carts union all select n from orders"))
                 .containsExactly(2L, 2L);
     }

@@ -137,6 +137,32 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
     }
 
     @Test
+    void aStepWritesAnAvailableTableAndItsCompensationSeesThat() {
+        run(
+                connection,
+                "CREATE TABLE baskets (id int PRIMARY KEY, n int) WITH (replication = multi_primary, shards = 1)");
+        start(
+                "a",
+                SagaStep.of("fill", sql("INSERT INTO baskets VALUES (1, 5)"))
+                        .compensatedBy(sql("UPDATE baskets SET n = n - 1")),
+                SagaStep.of("fail", sql("INSERT INTO orders VALUES (NULL)")));
+        pass(3);
+        assertThat(run(connection, "SELECT n FROM baskets")).containsExactly(4L);
+    }
+
+    @Test
+    void aStepThatItsTableCannotTakeIsRefusedAtTheStart() {
+        run(
+                connection,
+                "CREATE TABLE visits (id int PRIMARY KEY) WITH (replication = quorum, conditional = on, shards = 1)");
+        for (String statement :
+                List.of("DELETE FROM visits WHERE id = 1", "SELECT id FROM visits FOR UPDATE"))
+            assertThatThrownBy(() -> start("a", ORDER, SagaStep.of("visit", sql(statement))))
+                    .hasMessageContaining("visits");
+        assertThat(run(connection, "SELECT id FROM orders")).isEmpty();
+    }
+
+    @Test
     void aSealedSagaWaitsForANodeWithItsKey() {
         SecretKeys right = SecretKeys.of(Bytes.utf8("k".repeat(SecretKeys.KEY_BYTES)));
         keys = right;

@@ -95,12 +95,16 @@ abstract class SimulatedSqlCases {
     void answered(NodeOperation operation, Result result) {}
 
     SqlProcess startProcess(int place) {
+        return startProcess(place, 0);
+    }
+
+    private SqlProcess startProcess(int place, int start) {
         var process =
                 new SqlProcess(
                         world,
                         world.node(place),
                         3 + place,
-                        new Randomness(place),
+                        new Randomness(place + 100L * start),
                         true,
                         failures::add);
         processes.add(process);
@@ -108,7 +112,12 @@ abstract class SimulatedSqlCases {
     }
 
     SqlConnection connect(int place) {
-        SqlProcess process = startProcess(place);
+        return connectAgain(place, 0);
+    }
+
+    /// Each `start` of a node has other random numbers.
+    SqlConnection connectAgain(int place, int start) {
+        SqlProcess process = startProcess(place, start);
         return on(
                 process,
                 () ->

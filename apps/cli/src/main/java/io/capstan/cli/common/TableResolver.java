@@ -12,6 +12,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.cql.row.Storage;
 import io.capstan.dynamo.table.TableDefinition;
+import io.capstan.sql.cell.MergeCard;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sql.schema.SqlCatalog;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Finds a table by any name that a command prints: that of the stored table, that of a SQL table
 /// ([NamedSqlTable]), or the one under which a gateway's table is granted.
@@ -92,6 +94,15 @@ public final class TableResolver {
     /// The same among these tables, such as those of a backup.
     public static String sqlPath(String typed, List<NamedSqlTable> tables) {
         return onlyOne(typed, pathsIn(typed, tables)).orElse(typed);
+    }
+
+    /// What the definition of an available SQL table adds to the card of its stored table.
+    public String cardLines(TableEntry stored) {
+        if (!stored.policy().keepsPrefixes()) return "";
+        return sqlTables(KeyspaceNames.databaseOf(stored.name()).stream().toList()).stream()
+                .filter(table -> table.keyspace().equals(stored.name()))
+                .map(table -> MergeCard.linesOf(table.definition()))
+                .collect(Collectors.joining());
     }
 
     private static List<String> pathsIn(String stored, List<NamedSqlTable> tables) {

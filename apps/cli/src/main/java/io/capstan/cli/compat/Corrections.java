@@ -12,6 +12,7 @@ import io.capstan.sql.function.Volatility;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sqlstore.change.CatalogRows;
 import java.util.ArrayList;
@@ -38,8 +39,12 @@ public final class Corrections {
                             "40001 for a statement that cannot be repeated, and for ON CONFLICT DO NOTHING after its duplicate was deleted",
                             Corrections::hasTables),
                     new Correction(
-                            "FOR UPDATE and FOR SHARE of a table without transactions are refused outside a block too",
+                            "FOR UPDATE and FOR SHARE of a table without transactions, and its writes above READ COMMITTED, are refused outside a block too",
                             Corrections::hasTablesWithoutLocks),
+                    new Correction(
+                            "TRUNCATE, DROP COLUMN and filling a new column of an available table wait for all nodes",
+                            catalog ->
+                                    catalog.tables().stream().anyMatch(TableDefinition::hasCells)),
                     new Correction(
                             "a commit fails after functions have written for rows that no cursor has fetched",
                             Corrections::hasVolatileRoutines),

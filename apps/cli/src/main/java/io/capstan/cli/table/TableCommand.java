@@ -210,16 +210,17 @@ public final class TableCommand implements Runnable {
         return server.withCatalog(
                 terminal,
                 (client, map) -> {
-                    TableEntry table =
-                            new TableResolver(client)
-                                    .open(name, TableResolver.Use.INSPECT, map::table);
+                    var tables = new TableResolver(client);
+                    TableEntry table = tables.open(name, TableResolver.Use.INSPECT, map::table);
                     terminal.out()
                             .println(
                                     describe(
-                                            table,
-                                            map.systemVoters(),
-                                            ClusterPlacements.card(map, table, Protocols.REGISTRY),
-                                            json));
+                                                    table,
+                                                    map.systemVoters(),
+                                                    ClusterPlacements.card(
+                                                            map, table, Protocols.REGISTRY),
+                                                    json)
+                                            + (json ? "" : tables.cardLines(table)));
                     map.policyChange(table.id())
                             .filter(PolicyChange::isRunning)
                             .ifPresent(change -> noteChange(change, map.progress(change)));

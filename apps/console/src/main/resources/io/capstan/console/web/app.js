@@ -17,7 +17,7 @@ import { Badge, Button, Failure, html } from './ui.js';
 /** Each page is the default export of page.js in the folder of its name. */
 const TITLES = {
   overview: 'Overview', history: 'History', nodes: 'Nodes', hot: 'Hot spots', statements: 'Statements', sessions: 'Sessions', jobs: 'Backups and feeds',
-  sagas: 'Sagas', cluster: 'Cluster', keyspace: 'Key space', tables: 'Tables', sql: 'SQL', consistency: 'Consistency', lab: 'Fault lab',
+  sagas: 'Sagas', conflicts: 'Conflicts', cluster: 'Cluster', keyspace: 'Key space', tables: 'Tables', sql: 'SQL', consistency: 'Consistency', lab: 'Fault lab',
 };
 
 /** How often the page asks which SQL tables the key-value tables hold. */

@@ -6,14 +6,13 @@ import io.capstan.core.id.NodeId;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
+import io.capstan.server.port.disk.FileDisk;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
-import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +47,6 @@ record ClusterFile(ClusterId cluster, List<Integer> ports) {
         }
     }
 
-    /// Writes a temporary file, syncs it, then renames it into place.
     void write(Path folder) {
         Properties properties = new Properties();
         properties.setProperty("cluster", Long.toHexString(cluster.value()));
@@ -57,20 +55,11 @@ record ClusterFile(ClusterId cluster, List<Integer> ports) {
         try {
             StringWriter text = new StringWriter();
             properties.store(text, "A local Capstan cluster");
-            Path draft = folder.resolve(NAME + ".new");
-            Files.writeString(draft, text.toString());
-            force(draft, StandardOpenOption.WRITE);
-            Files.move(draft, folder.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
-            force(folder, StandardOpenOption.READ);
+            FileDisk.replaceDurably(
+                    folder.resolve(NAME), text.toString().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new PortFailure(
                     "the folder " + folder + " cannot be written: " + IoErrorText.of(e), e);
-        }
-    }
-
-    private static void force(Path path, StandardOpenOption how) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, how)) {
-            channel.force(true);
         }
     }
 

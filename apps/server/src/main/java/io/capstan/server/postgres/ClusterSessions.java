@@ -25,6 +25,7 @@ import io.capstan.sql.session.NodeRefresh;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.system.SystemSession.LogFile;
+import io.capstan.sql.table.transaction.SpareValues;
 import io.capstan.sqlstore.BatchReplay;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
@@ -66,6 +67,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private final NodeSessions local;
     private final PeerSessions peers;
     private final CapstanClient client;
+    private final Keyspaces keyspaces;
     private final ClusterStore store;
     private final VersionCopies copies;
     private final BatchReplay batches;
@@ -80,6 +82,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             NodeMemory nodeMemory,
             TemporaryFiles files,
             Supplier<List<LogFile>> logFiles,
+            SpareValues.File spareValues,
             NodeSessions local,
             PeerSessions peers,
             JobLeases leases,
@@ -108,9 +111,11 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                                 Integer.toString(limits.maxConnections()),
                                 Setting.SSL,
                                 security.isPresent() ? "on" : "off"),
-                        logFiles);
+                        logFiles,
+                        spareValues);
         engine = new Engine(environment, environment);
-        Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
+        client.stopWaitingForAbsentNodes();
+        keyspaces = new Keyspaces(client, Protocols.REGISTRY, nodeName);
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
         batches = new BatchReplay(client, keyspaces);
@@ -219,6 +224,10 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
 
     public Map<String, String> tableNames(List<TableEntry> tables) {
         return SqlTableNames.read(client, tables);
+    }
+
+    public long conflicts() {
+        return keyspaces.conflicts();
     }
 
     public NodeMemory memory() {

@@ -15,6 +15,7 @@ import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.Engine;
+import io.capstan.sql.table.transaction.SpareValues;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.SqlTableNames;
@@ -72,7 +73,11 @@ public final class KeyspaceConversion {
             CapstanClient client, String database, String statement, Consumer<String> notices) {
         var environment =
                 new SystemEnvironment(
-                        SqlMemory.UNLIMITED, new FeedPages(client), Map.of(), List::of);
+                        SqlMemory.UNLIMITED,
+                        new FeedPages(client),
+                        Map.of(),
+                        List::of,
+                        SpareValues.File.NONE);
         var store =
                 new ClusterStore(
                         client,

@@ -8,6 +8,7 @@ import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.system.SystemSession.LogFile;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.transaction.SequenceBlocks;
+import io.capstan.sql.table.transaction.SpareValues;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -24,6 +25,7 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
     private final SqlChanges changes;
     private final Map<Setting, String> nodeSettings;
     private final Supplier<List<LogFile>> logFiles;
+    private final SpareValues.File spareValues;
     private final NodeCounters counters = new NodeCounters();
     private volatile @Nullable SqlSagas sagas;
 
@@ -31,7 +33,9 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
             SqlMemory memory,
             SqlChanges changes,
             Map<Setting, String> nodeSettings,
-            Supplier<List<LogFile>> logFiles) {
+            Supplier<List<LogFile>> logFiles,
+            SpareValues.File spareValues) {
+        this.spareValues = spareValues;
         this.logFiles = logFiles;
         this.nodeSettings = nodeSettings;
         this.memory = memory;
@@ -79,6 +83,11 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    @Override
+    public SpareValues.File spareValues() {
+        return spareValues;
     }
 
     @Override

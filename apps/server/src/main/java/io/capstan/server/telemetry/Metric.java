@@ -197,6 +197,11 @@ enum Metric {
             "capstan.sql.statements.queued",
             "capstan_sql_statements_queued",
             "SQL statements that wait for a thread"),
+    SQL_CONFLICTS(
+            Kind.COUNTER,
+            "capstan.sql.conflicts",
+            "capstan_sql_conflicts_total",
+            "conflicts of available tables that this node has recorded or discarded; capstan_conflicts() lists them"),
     SQL_COMPLETED(
             Kind.COUNTER,
             "capstan.sql.statements.completed",

@@ -344,6 +344,7 @@ public final class NodeMetrics implements AutoCloseable {
     public enum ExternalCounter {
         FRAMES_DROPPED(Metric.FRAMES_DROPPED),
         SCRUBBED(Metric.SCRUBBED),
+        SQL_CONFLICTS(Metric.SQL_CONFLICTS),
         TRACE_SIGHTINGS(Metric.TRACE_SIGHTINGS),
         TRACE_EXPORTED(Metric.TRACE_EXPORTED),
         TRACE_DROPPED(Metric.TRACE_DROPPED),

@@ -273,7 +273,13 @@ public enum Feature {
 
     /// Requests, refusals, policies and roles with tagged fields. An older node could not read
     /// them.
-    TAGGED_FIELDS(15);
+    TAGGED_FIELDS(15),
+    /// The concurrent values and the conflicts in a row of an available SQL table, and its option
+    /// `updates`. An older node would not find the values.
+    CONCURRENT_VALUES(15),
+    /// Keys of SQL's batch log that are used again. An older node could delete a later record
+    /// there.
+    REUSED_BATCH_KEYS(15);
 
     private final int since;
 

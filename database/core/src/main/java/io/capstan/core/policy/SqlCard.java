@@ -169,7 +169,7 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
         if (hasCells()) uses.add("commits together with tables that have transactions");
         uses.add(
                 reservesKeys()
-                        ? "sequences, once a node has restarted or used up its reserved values"
+                        ? "sequences, once a node has used up its reserved values"
                         : "sequences");
         return "a majority of the database's catalog for "
                 + FrontendCard.list(uses)

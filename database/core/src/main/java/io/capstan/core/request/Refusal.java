@@ -34,7 +34,9 @@ public record Refusal(ErrorCode code, String message, Fields fields) implements 
         /// The subject is the replica.
         ALREADY_LEADER(4),
         /// The subject is a similar name that exists.
-        MISSPELLED(5);
+        MISSPELLED(5),
+        /// The request needs nodes that have been silent for longer than an election takes.
+        NODES_ABSENT(6);
 
         private final long number;
 

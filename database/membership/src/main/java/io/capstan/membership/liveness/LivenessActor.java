@@ -113,6 +113,15 @@ public final class LivenessActor implements Actor<LivenessMessage> {
         return Duration.ofNanos(peer == null ? 0 : peer.aliveForNanos(nowNanos));
     }
 
+    /// For how long it has considered the other node dead.
+    public Duration deadFor(NodeId node) {
+        PeerState peer = peers.of(node);
+        return Duration.ofNanos(
+                peer == null || peer.liveness() != Liveness.DEAD
+                        ? 0
+                        : nowNanos - peer.sinceNanos());
+    }
+
     /// The state of every peer, ascending by id.
     public SortedMap<NodeId, Liveness> allLiveness() {
         SortedMap<NodeId, Liveness> opinions = new TreeMap<>();

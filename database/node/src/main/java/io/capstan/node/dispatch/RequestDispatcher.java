@@ -40,6 +40,7 @@ import io.capstan.node.router.NodeNameRewriter;
 import io.capstan.node.router.Router;
 import io.capstan.node.router.RouterContext;
 import io.capstan.node.statistics.StatisticsCollector;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -247,6 +248,11 @@ public final class RequestDispatcher implements RouterContext {
     @Override
     public Liveness liveness(NodeId node) {
         return actors.liveness.liveness(node);
+    }
+
+    @Override
+    public Duration deadFor(NodeId node) {
+        return actors.liveness.deadFor(node);
     }
 
     @Override

@@ -66,8 +66,7 @@ final class RefusalRules {
                 && nowNanos - each.startNanos >= each.deadlineNanos - nowNanos;
     }
 
-    static NodeOutcome noMajority(
-            ShardDescriptor shard, Catalog catalog, Predicate<NodeId> isAlive) {
+    static Refusal noMajority(ShardDescriptor shard, Catalog catalog, Predicate<NodeId> isAlive) {
         String table = catalog.table(shard.table()).map(TableEntry::name).orElse("(dropped)");
         var silent = shard.members().stream().map(Member::node).filter(isAlive.negate()).toList();
         return new Refusal(

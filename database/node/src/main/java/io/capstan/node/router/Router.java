@@ -79,6 +79,7 @@ public final class Router implements HostPart {
     private final Randomness random;
     private final LeaderCache leaders = new LeaderCache();
     private final ReplicaSelector selector;
+    private final AbsentNodes absent;
     private final Voting voting;
     private final RetryLimits limits;
     private final Map<RequestId, RoutedRequest> pending = new LinkedHashMap<>();
@@ -98,6 +99,7 @@ public final class Router implements HostPart {
         this.random = random;
         this.limits = new RetryLimits(context);
         this.selector = new ReplicaSelector(context, leaders, limits, catalog);
+        this.absent = new AbsentNodes(context, catalog, leaders);
     }
 
     @Override
@@ -223,6 +225,10 @@ public final class Router implements HostPart {
     }
 
     private void handleDue(CurrentTime now, RoutedRequest each) {
+        if (each.shard != null && absent.holdMajority(each, each.shard)) {
+            refuseForAbsence(each, RefusalRules.noMajority(each.shard, catalog, this::isAlive));
+            return;
+        }
         if (each.shard != null
                 && RefusalRules.isLatePartOfRead(each, now.monotonicNanos())
                 && !catalog.serves(each.shard, this::isAlive)) {
@@ -239,6 +245,12 @@ public final class Router implements HostPart {
             leaders.invalidate(each.shard.shard(), each.currentNode);
         if (isOver) finish(each, RefusalRules.atDeadline(each));
         else retry(now, each);
+    }
+
+    private void refuseForAbsence(RoutedRequest each, Refusal refusal) {
+        // The replicas may have moved to other nodes.
+        context.catalogIsStale();
+        finish(each, refusal.because(Refusal.Reason.NODES_ABSENT, ""));
     }
 
     private void retry(CurrentTime now, RoutedRequest each) {
@@ -324,6 +336,10 @@ public final class Router implements HostPart {
         if (isVoted) {
             checkAfter(now, each, ATTEMPT_TIMEOUT_NANOS);
             voting.ask(each, shard);
+            return;
+        }
+        if (absent.holdMajority(each, shard)) {
+            checkAfter(now, each, absent.waitNanos(each, now.monotonicNanos()));
             return;
         }
         NodeId node = selector.select(each, shard, now.monotonicNanos());
@@ -458,6 +474,7 @@ public final class Router implements HostPart {
         if (asked.shard != null) leaders.invalidate(asked.shard.shard(), from);
         if (!RefusalRules.isRetriedElsewhere(refused.code()))
             finish(asked, RefusalRules.truthfulOutcome(asked, refused));
+        else if (absent.holdWritesOfSession(asked, refused)) refuseForAbsence(asked, refused);
         else if (RefusalRules.isReplicaBehind(refused.code()) && selector.hasUnasked(asked))
             route(now, asked);
         else if (refused.code() == ErrorCode.CONTEXT_AHEAD || isQuorumLost(asked, refused))

@@ -7,6 +7,7 @@ import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.Liveness;
+import java.time.Duration;
 import java.util.List;
 
 /// What the router needs from its node. Every call only buffers.
@@ -17,6 +18,11 @@ public interface RouterContext {
     boolean hasReplica(ShardId shard);
 
     Liveness liveness(NodeId node);
+
+    /// Zero unless the node is dead.
+    default Duration deadFor(NodeId node) {
+        return Duration.ZERO;
+    }
 
     /// Sends the request to the replica of its shard on `node`, which can be this node. The answer
     /// comes back through [Router#answered].

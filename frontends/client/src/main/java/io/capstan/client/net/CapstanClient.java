@@ -8,6 +8,7 @@ import io.capstan.client.ReadOptions;
 import io.capstan.client.RequestResult;
 import io.capstan.client.Requester;
 import io.capstan.client.Requests;
+import io.capstan.client.Session;
 import io.capstan.client.SessionTokenText;
 import io.capstan.client.Wish;
 import io.capstan.client.transaction.TransactionOptions;
@@ -451,6 +452,12 @@ public final class CapstanClient implements AutoCloseable {
     @Internal
     public void addToSession(SessionToken proven) {
         connection.changeSession(session -> session.merge(proven));
+    }
+
+    /// For a client with one node: a request ends as soon as that says that it needs absent nodes.
+    @Internal
+    public void stopWaitingForAbsentNodes() {
+        connection.changeSession(Session::stopWaitingForAbsentNodes);
     }
 
     @Internal

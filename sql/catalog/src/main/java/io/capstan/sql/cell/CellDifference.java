@@ -1,32 +1,26 @@
 package io.capstan.sql.cell;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.wire.WireWriter;
+import io.capstan.core.request.RequestLimits;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.CheckConstraint;
-import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.type.ArrayValue;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the cells that turn a row as it was read into the row that a transaction wants.
 ///
 /// Invariants
 /// 1. They supersede all that was read, whatever the clocks say.
-/// 2. A column that keeps its value gets no cell, unless its statement insists, or a CHECK or a
+/// 2. A column that keeps its value gets no cell, unless its statement assigns it, or a CHECK or a
 ///    generated column ties it to one that changes.
 /// 3. An increment has the timestamp of the row's marker. So a deletion also removes the increments
 ///    that it has not seen.
@@ -40,26 +34,36 @@ final class CellDifference {
     private final TableDefinition table;
     private final MergedColumns merged;
     private final RowEdit edit;
-    private final int writer;
+    private final CellWriter writer;
     private final Cells before;
-    private final List<Cell> cells = new ArrayList<>();
+    private final List<Integer> key;
+    private final ValueWrites values;
+    private final List<Cell> cells;
 
-    CellDifference(
-            RowCells format, MergedColumns merged, RowEdit edit, long unixNanos, int writer) {
+    /// The columns that get a value, with [Cell#ROW] if the row gets a marker.
+    final BitSet written = new BitSet();
+
+    /// How many conflicts it records or discards.
+    int conflicts;
+
+    CellDifference(RowCells format, MergedColumns merged, RowEdit edit, CellWriter writer) {
         this.format = format;
         this.table = format.table();
         this.merged = merged;
         this.edit = edit;
         this.writer = writer;
+        key = table.primaryKey().orElseThrow().columns();
         boolean deletes =
                 RowCells.marker(edit.seen()) != null
                         && (edit.row() == null || edit.inserted() != null);
         timestamp =
                 Math.max(
-                        unixNanos,
+                        writer.unixNanos(),
                         RowCells.newestTimestamp(edit.seen()) + (deletes ? DELETION_LEAD : 1));
         before = deletes ? Cells.NONE : edit.seen();
-        if (deletes) cells.add(Cell.rowDeletion(timestamp - 1));
+        values = new ValueWrites(format, edit, writer, timestamp);
+        cells = values.cells;
+        if (deletes) values.deleteRow();
     }
 
     Cells cells() {
@@ -68,96 +72,139 @@ final class CellDifference {
             if (edit.inserted() == null) update(row);
             else insert(RowFields.of(table, edit.inserted()), row);
         }
+        if (!values.conflicts.isEmpty()) recordConflicts();
         return Cells.of(cells);
     }
 
+    /// The records take at most half of what the write has left, so they do not make it too large.
+    private void recordConflicts() {
+        var records = new ConflictRecords(edit.seen(), writer.unixSeconds());
+        values.conflicts.removeIf(records::has);
+        conflicts = values.conflicts.size();
+        cells.addAll(
+                records.add(
+                        values.conflicts,
+                        timestamp,
+                        (RequestLimits.MAX_VALUE_BYTES - Cells.of(cells).encode().length()) / 2));
+    }
+
     private void insert(RowFields inserted, RowFields row) {
-        cells.add(Cell.marker(timestamp));
+        boolean yields =
+                writer.slots() != null && edit.has(Intent.Kind.INSERTS_IF_ABSENT, Cell.ROW);
+        markRow(yields);
+        BitSet firm = yields ? writtenIfPresent(inserted, row) : new BitSet();
         for (TableColumn column : table.columns()) {
-            if (merged.counters().contains(column.number())) {
-                Object first =
-                        edit.upserted().contains(column.number()) ? null : inserted.value(column);
-                if (first != null) assign(column, inserted.encoded(column));
-                count(column, first, row.value(column), timestamp);
-            } else if (merged.sets().contains(column.number()))
-                changeSet(column, row.value(column));
-            else assign(column, row.encoded(column));
+            int flags = yields && !firm.get(column.number()) ? ColumnValue.YIELDS : 0;
+            if (merged.counters().contains(column.number()))
+                insertCounter(column, assigns(column) ? row : inserted, row, flags);
+            else if (merged.sets().contains(column.number()))
+                changeSet(column, row.value(column), flags);
+            else
+                assign(
+                        column,
+                        row.encoded(column),
+                        isComputed(column, inserted.encoded(column), row)
+                                ? ColumnValue.COMPUTED
+                                : flags);
         }
+    }
+
+    /// The columns that the transaction would have written had it found the row.
+    private BitSet writtenIfPresent(RowFields inserted, RowFields row) {
+        var firm = new BitSet();
+        for (TableColumn column : table.columns())
+            if (assigns(column)
+                    || (!merged.contains(column.number())
+                            && (edit.has(Intent.Kind.COMPUTES_IF_PRESENT, column.number())
+                                    || !row.encoded(column).equals(inserted.encoded(column)))))
+                firm.set(column.number());
+        addTiedColumns(firm);
+        return firm;
+    }
+
+    private void insertCounter(TableColumn column, RowFields start, RowFields row, int flags) {
+        boolean isIncrement =
+                edit.has(Intent.Kind.COMPUTES_IF_PRESENT, column.number()) && !assigns(column);
+        Object first = isIncrement ? null : start.value(column);
+        if (first != null || (!isIncrement && writer.slots() != null))
+            assign(column, start.encoded(column), flags);
+        count(column, first, row.value(column), timestamp);
     }
 
     private void update(RowFields row) {
         var changed = new BitSet();
+        var computed = new BitSet();
         for (TableColumn column : table.columns()) {
             Bytes old = format.field(before, column);
             if (!row.has(column)
-                    || (row.encoded(column).equals(old) && addedAgain(column).isEmpty())) continue;
-            if (merged.counters().contains(column.number()))
-                count(
-                        column,
-                        RowFields.decode(column.type(), old),
-                        row.value(column),
-                        Objects.requireNonNull(RowCells.marker(before)).timestamp());
-            else if (merged.sets().contains(column.number())) changeSet(column, row.value(column));
+                    || (row.encoded(column).equals(old)
+                            && !assigns(column)
+                            && !edit.has(Intent.Kind.ADDS_MEMBER, column.number()))) continue;
+            if (merged.counters().contains(column.number())) updateCounter(column, old, row);
+            else if (merged.sets().contains(column.number()))
+                changeSet(column, row.value(column), 0);
             else changed.set(column.number());
+            computed.set(column.number(), isComputed(column, old, row));
         }
-        for (RowEdit.CellName cell : edit.insisted())
-            if (cell.column() != Cell.ROW && !merged.contains(cell.column()))
-                changed.set(cell.column());
         addTiedColumns(changed);
-        if (edit.insisted().contains(RowEdit.CellName.ROW)) insertIfWhole(changed);
+        if (edit.has(Intent.Kind.KEEPS_ROW, Cell.ROW)) insertIfWhole(changed);
         for (TableColumn column : table.columns())
-            if (changed.get(column.number())) assign(column, row.encoded(column));
+            if (changed.get(column.number()))
+                assign(
+                        column,
+                        row.encoded(column),
+                        computed.get(column.number()) ? ColumnValue.COMPUTED : 0);
+    }
+
+    private void updateCounter(TableColumn column, Bytes old, RowFields row) {
+        if (assigns(column) && row.value(column) != null)
+            assign(
+                    column,
+                    Counters.assignment(row.encoded(column), RowCells.elements(before, column)),
+                    0);
+        else
+            count(
+                    column,
+                    RowFields.decode(column.type(), old),
+                    row.value(column),
+                    Objects.requireNonNull(RowCells.marker(before)).timestamp());
+    }
+
+    private boolean assigns(TableColumn column) {
+        return edit.has(Intent.Kind.ASSIGNS, column.number());
+    }
+
+    /// Also true for what a trigger has changed.
+    private boolean isComputed(TableColumn column, Bytes old, RowFields row) {
+        return !assigns(column)
+                && !edit.has(Intent.Kind.ASSIGNS_IF_CHANGED, column.number())
+                && (edit.has(Intent.Kind.COMPUTES_IF_PRESENT, column.number())
+                        || !row.encoded(column).equals(old));
     }
 
     /// The row that an upsert has met may have been deleted elsewhere. If it has a value for each
     /// column, it outlives that deletion as an insert does.
     private void insertIfWhole(BitSet changed) {
-        List<Integer> key = table.primaryKey().orElseThrow().columns();
         if (!table.columns().stream()
                 .allMatch(column -> changed.get(column.number()) || key.contains(column.number())))
             return;
         key.forEach(changed::set);
-        cells.add(Cell.marker(timestamp));
-    }
-
-    private Set<Bytes> addedAgain(TableColumn column) {
-        Set<Bytes> members = new TreeSet<>();
-        for (RowEdit.CellName cell : edit.insisted())
-            if (cell.column() == column.number() && !cell.member().isEmpty())
-                members.add(cell.member());
-        return members;
+        markRow(false);
     }
 
     private void addTiedColumns(BitSet changed) {
-        List<List<Integer>> ties = new ArrayList<>();
-        for (CheckConstraint check : table.checks()) ties.add(check.condition().columns());
-        for (TableColumn column : table.columns())
-            if (column.defaultValue() instanceof ColumnDefault.Generated generated)
-                ties.add(
-                        Stream.concat(
-                                        Stream.of(column.number()),
-                                        generated.expression().columns().stream())
-                                .toList());
-        if (ties.isEmpty()) return;
-        List<Integer> key = table.primaryKey().orElseThrow().columns();
-        for (int known = 0; known < changed.cardinality(); ) {
-            known = changed.cardinality();
-            for (List<Integer> tied : ties)
-                if (tied.stream().anyMatch(changed::get))
-                    tied.stream().filter(column -> !key.contains(column)).forEach(changed::set);
-        }
+        for (BitSet tied : TiedColumns.of(table)) if (tied.intersects(changed)) changed.or(tied);
     }
 
-    private void assign(TableColumn column, Bytes field) {
-        cells.add(
-                Cell.value(
-                        column.number(),
-                        Bytes.EMPTY,
-                        new WireWriter(Integer.BYTES + field.length())
-                                .i32(writer)
-                                .raw(field)
-                                .take(),
-                        timestamp));
+    private void markRow(boolean yields) {
+        written.set(Cell.ROW);
+        values.markRow(yields);
+    }
+
+    private void assign(TableColumn column, Bytes content, int flags) {
+        written.set(column.number());
+        if (key.contains(column.number())) values.putInBase(column.number(), content);
+        else values.put(column.number(), content, flags);
     }
 
     private void count(
@@ -175,29 +222,33 @@ final class CellDifference {
     }
 
     /// A removal has the timestamp of the member that it has seen, so a later addition stays.
-    private void changeSet(TableColumn column, @Nullable Object set) {
-        boolean isNew = edit.inserted() != null;
+    private void changeSet(TableColumn column, @Nullable Object set, int flags) {
+        boolean isNew = edit.inserted() != null || assigns(column);
         Bytes base = RowFields.encode(column.type(), set == null ? null : ArrayValue.EMPTY);
-        if (isNew || !base.equals(format.base(before, column))) assign(column, base);
+        if (isNew || !base.equals(format.base(before, column))) assign(column, base, flags);
         SortedMap<Bytes, @Nullable Object> added = RowCells.members(column, set);
-        Set<Bytes> again = addedAgain(column);
+
         for (Cell old : RowCells.elements(before, column)) {
-            if (!added.containsKey(old.element()))
-                cells.add(Cell.tombstone(column.number(), old.element(), old.timestamp()));
+            if (!added.containsKey(old.element())) cells.add(ValueWrites.tombstoneOf(old));
             else if (!isNew
-                    && !again.contains(old.element())
+                    && !edit.intents()
+                            .contains(
+                                    new Intent(
+                                            Intent.Kind.ADDS_MEMBER,
+                                            column.number(),
+                                            old.element()))
                     && old.value()
                             .equals(
                                     RowFields.encode(
                                             column.type().element(), added.get(old.element()))))
                 added.remove(old.element());
         }
-        for (Bytes key : added.keySet())
+        for (Bytes member : added.keySet())
             cells.add(
                     Cell.value(
                             column.number(),
-                            key,
-                            RowFields.encode(column.type().element(), added.get(key)),
+                            member,
+                            RowFields.encode(column.type().element(), added.get(member)),
                             timestamp));
     }
 }

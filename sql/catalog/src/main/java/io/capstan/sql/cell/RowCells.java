@@ -8,6 +8,7 @@ import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -18,6 +19,7 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// | what | cells |
 /// | --- | --- |
 /// | the row | a marker, which only inserts write; without it the row does not exist |
-/// | a column | four random bytes of its writer, so that one write wins all ties, then the value |
-/// | a counter | its inserted value in that form, and an element for each total |
+/// | a column | [ColumnValues], one for each concurrent write |
+/// | a counter | its assigned value in that form, and an element for each total |
 /// | a set | NULL or the empty array in that form, and an element for each member |
 public final class RowCells {
 
@@ -62,14 +64,41 @@ public final class RowCells {
                 .findFirst();
     }
 
-    /// That of a row or an index entry; null if that does not exist.
+    /// That of a row or an index entry; null if that does not exist. A plain insert's comes first,
+    /// and then that of the earliest conditional one.
     public static @Nullable Cell marker(Cells cells) {
-        return cells.find(Cell.ROW, Bytes.EMPTY);
+        Cell earliest = null;
+        for (Cell cell : cells.all()) {
+            if (cell.column() != Cell.ROW) break;
+            if (cell.kind() != Cell.Kind.VALUE) continue;
+            if (cell.element().isEmpty()) return cell;
+            if (earliest == null || cell.timestamp() < earliest.timestamp()) earliest = cell;
+        }
+        return earliest;
+    }
+
+    static List<Cell> ofColumn(Cells cells, int column) {
+        List<Cell> all = cells.all();
+        int from = 0;
+        for (int above = all.size(); from < above; ) {
+            int middle = (from + above) >>> 1;
+            if (all.get(middle).column() < column) from = middle + 1;
+            else above = middle;
+        }
+        int until = from;
+        while (until < all.size() && all.get(until).column() == column) until++;
+        return all.subList(from, until);
+    }
+
+    /// Removes all of a row that no table has any more, also its slots and records.
+    public static Cells erasure(Cells cells) {
+        return Cells.of(
+                Cell.rowDeletion(cells.all().stream().mapToLong(Cell::timestamp).max().orElse(0)));
     }
 
     public static long newestTimestamp(Cells cells) {
         long newest = 0;
-        for (Cell cell : cells.all()) newest = Math.max(newest, cell.timestamp());
+        for (Cell cell : cells.all()) newest = Math.max(newest, ColumnValue.timestampOf(cell));
         return newest;
     }
 
@@ -89,36 +118,37 @@ public final class RowCells {
         if (elements.isEmpty()) return base;
         SqlType type = column.type();
         if (merged.counters().contains(column.number()))
-            return RowFields.encode(type, sum(type, base, elements));
+            return RowFields.encode(
+                    type,
+                    Counters.sum(type, ColumnValues.of(cells, column.number()).winner(), elements));
         List<@Nullable Object> members = new ArrayList<>();
         for (Cell cell : elements) members.add(RowFields.decode(type.element(), cell.value()));
         return RowFields.encode(type, ArrayValue.of(members));
     }
 
     Bytes base(Cells cells, TableColumn column) {
-        Cell cell = cells.find(column.number(), Bytes.EMPTY);
-        if (cell != null) return cell.value().slice(Integer.BYTES, cell.value().length());
+        ColumnValue value = ColumnValues.of(cells, column.number()).winner();
+        if (value != null) return Objects.requireNonNull(value.field());
         return RowFields.encode(
                 column.type(), merged.contains(column.number()) ? null : column.missingValue());
     }
 
     static List<Cell> elements(Cells cells, TableColumn column) {
-        return cells.all().stream()
+        return ofColumn(cells, column.number()).stream()
                 .filter(cell ->
-                        cell.column() == column.number()
+                        !ColumnValue.isInSlot(cell)
                                 && cell.kind() == Cell.Kind.VALUE
                                 && !cell.element().isEmpty())
                 .toList();
     }
 
-    /// Concurrent increments can pass the end of the type. An error would make the row unreadable.
-    private static long sum(SqlType type, Bytes base, List<Cell> totals) {
-        long sum = RowFields.decode(type, base) instanceof Long first ? first : 0;
-        for (Cell total : totals) sum += total.value().longAt(0);
-        if (type.equals(SqlType.INT2)) return Math.clamp(sum, Short.MIN_VALUE, Short.MAX_VALUE);
-        return type.equals(SqlType.INT4)
-                ? Math.clamp(sum, Integer.MIN_VALUE, Integer.MAX_VALUE)
-                : sum;
+    /// Sets lose nothing, and a generated column loses only what the columns of its expression do.
+    boolean isConflict(ColumnValues values, ColumnValue value) {
+        int column = value.cell().column();
+        return values.isLost(value)
+                && table.position(column) >= 0
+                && !merged.sets().contains(column)
+                && !(table.column(column).defaultValue() instanceof ColumnDefault.Generated);
     }
 
     /// The members of a set by their keys, which are in the order of the values.
@@ -136,13 +166,14 @@ public final class RowCells {
     }
 
     /// The members that the array has twice, as `tags || 'x'` has if `x` was there.
-    public static List<RowEdit.CellName> repeatedMembers(TableColumn column, @Nullable Object set) {
+    public static List<Intent> repeatedMembers(TableColumn column, @Nullable Object set) {
         if (!(set instanceof ArrayValue array)) return List.of();
-        List<RowEdit.CellName> repeated = new ArrayList<>();
+        List<Intent> repeated = new ArrayList<>();
         var seen = new TreeSet<Bytes>();
         for (Object member : array.elements()) {
             Bytes key = keyOf(column, member);
-            if (!seen.add(key)) repeated.add(new RowEdit.CellName(column.number(), key));
+            if (!seen.add(key))
+                repeated.add(new Intent(Intent.Kind.ADDS_MEMBER, column.number(), key));
         }
         return repeated;
     }
@@ -154,8 +185,8 @@ public final class RowCells {
     }
 
     /// What makes the edit take effect; empty if it changes nothing.
-    public Optional<KvCells.RowWrite> write(RowEdit edit, long unixNanos, int writer) {
-        var difference = new CellDifference(this, merged, edit, unixNanos, writer);
+    public Optional<KvCells.RowWrite> write(RowEdit edit, CellWriter writer) {
+        var difference = new CellDifference(this, merged, edit, writer);
         Cells cells = difference.cells();
         if (cells.isEmpty()) return Optional.empty();
         int bytes = cells.encode().length();
@@ -168,7 +199,7 @@ public final class RowCells {
         List<Mutation.Put> added = new ArrayList<>();
         List<Mutation.Put> removed = new ArrayList<>();
         for (CellIndex index : indexes) {
-            if (edit.row() != null && cells.find(index.column(), Bytes.EMPTY) == null) continue;
+            if (edit.row() != null && !difference.written.get(index.column())) continue;
             added.addAll(index.entries(edit.key(), edit.row(), difference.timestamp));
             removed.addAll(
                     index.deletions(
@@ -182,7 +213,8 @@ public final class RowCells {
                         edit.seen(),
                         cells,
                         added,
-                        removed));
+                        removed,
+                        difference.conflicts));
     }
 
     /// For a load: the row, which replaces all with lower timestamps, and its index entries. Null
@@ -192,9 +224,8 @@ public final class RowCells {
                 new CellDifference(
                                 this,
                                 merged,
-                                new RowEdit(key, Cells.NONE, row, row, List.of(), List.of()),
-                                timestamp,
-                                0)
+                                new RowEdit(key, Cells.NONE, row, row, List.of()),
+                                new CellWriter(timestamp, 0, null))
                         .cells();
         List<Mutation.Put> puts = new ArrayList<>();
         puts.add(

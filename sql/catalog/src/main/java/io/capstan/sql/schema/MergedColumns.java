@@ -14,7 +14,12 @@ public record MergedColumns(List<Integer> counters, List<Integer> sets) {
     private static final String SETS = "sets";
     private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")++)\"|[^,\\s]+");
 
+    /// Whether only a table that merges by column has it.
     public static boolean isOption(String name) {
+        return namesColumns(name) || name.equals(UpdateRule.OPTION);
+    }
+
+    public static boolean namesColumns(String name) {
         return name.equals(COUNTERS) || name.equals(SETS);
     }
 
@@ -34,7 +39,7 @@ public record MergedColumns(List<Integer> counters, List<Integer> sets) {
         for (String option : storage.options()) {
             String name = option.split("=", 2)[0];
             String columns = names(table, name.equals(COUNTERS) ? counters : sets);
-            if (!isOption(name)) options.add(option);
+            if (!namesColumns(name)) options.add(option);
             else if (!columns.isEmpty()) options.add(name + "=" + columns);
         }
         return table.withStorage(new TableStorage(storage.keyspace(), storage.id(), options));

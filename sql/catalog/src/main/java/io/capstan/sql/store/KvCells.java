@@ -3,7 +3,9 @@ package io.capstan.sql.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.sql.cell.Slots;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// The keyspaces of cells of one database, as one transaction or job reaches them. Keys are the
 /// stored ones. Every method can throw [KvException]; the first two can be suspended, and are then
@@ -15,6 +17,7 @@ public interface KvCells {
     /// @param seen what the writer has read there
     /// @param newEntries of indexes; written before the row
     /// @param oldEntries their deletions; written after the row, unless something fails
+    /// @param conflicts how many it records or discards
     record RowWrite(
             String keyspace,
             long version,
@@ -22,16 +25,33 @@ public interface KvCells {
             Cells seen,
             Cells cells,
             List<Mutation.Put> newEntries,
-            List<Mutation.Put> oldEntries) {}
+            List<Mutation.Put> oldEntries,
+            int conflicts) {}
 
     List<Cells> getAll(String keyspace, List<Bytes> keys, ReadLevel level);
 
     /// Makes all rows take effect or none. It is a conflict if a table
     /// [excludes][#excludeEarlierWriters] their version.
-    void write(List<RowWrite> rows);
+    void write(List<RowWrite> rows, ReadSession session);
 
     /// Adds a record of the rows to the transaction, runs its `commit`, and writes them.
-    void writeWith(List<RowWrite> rows, KvTransaction transaction, Runnable commit);
+    void writeWith(
+            List<RowWrite> rows, ReadSession session, KvTransaction transaction, Runnable commit);
+
+    /// Writes those of these rows that [#writeWith] has committed and may not have written yet, at
+    /// any node. Their locks are free by then, so the next holder calls this before it reads. It
+    /// does nothing where a read can miss an acknowledged write anyway.
+    void completeCommits(String keyspace, Predicate<Bytes> isWanted);
+
+    /// Makes its reads see the writes of all who have called this, whatever the quorums of a table
+    /// are. Call it first.
+    void useOverlappingQuorums();
+
+    /// False if this process has not written the keyspace since the last such call.
+    boolean takeWritten(String keyspace);
+
+    /// For the metric: a [#load] has recorded so many conflicts.
+    void countConflicts(int count);
 
     /// Ends the last write, and any call that is suspended.
     void forgetSuspended();
@@ -55,4 +75,9 @@ public interface KvCells {
     void delete(String keyspace, List<KvPage.Entry> rows);
 
     int randomInt();
+
+    Slots slots();
+
+    /// Those of the cluster's nodes, also of removed ones.
+    List<String> nodeNames();
 }

@@ -3,6 +3,7 @@ package io.capstan.sql.store;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.request.Outcome;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ public final class ReadSession {
     }
 
     private SessionToken carried = SessionToken.NONE;
+    private SessionToken written = SessionToken.NONE;
     private @Nullable Receipt last;
     private boolean isOfThisStatement;
     private volatile Object statement = new Object();
@@ -47,6 +49,15 @@ public final class ReadSession {
 
     public void carry(SessionToken token) {
         carried = token;
+    }
+
+    /// The connection's own writes to available tables.
+    public SessionToken written() {
+        return written;
+    }
+
+    public void wrote(Outcome.Done answer) {
+        written = written.advance(answer.shard(), answer.position(), answer.stamp());
     }
 
     public void beginStatement() {

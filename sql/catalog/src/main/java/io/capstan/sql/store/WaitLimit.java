@@ -32,6 +32,11 @@ public interface WaitLimit {
     /// Throws [Suspension#NEEDS_THREAD] on the event loop. Call it before work that may take long.
     default void requireThread() {}
 
+    /// Whether a schema change waits for nodes that may have writes to an available table.
+    default boolean waitsForAbsentNodes() {
+        return true;
+    }
+
     /// Tells the user why the statement has not ended yet.
     default void explainWait(String reason) {}
 }

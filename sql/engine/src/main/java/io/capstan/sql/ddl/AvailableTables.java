@@ -1,6 +1,8 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.locality.Placement;
 import io.capstan.sql.cell.CellIndex;
+import io.capstan.sql.cell.MergeCard;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -12,11 +14,13 @@ import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.table.transaction.AvailableStorage;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -97,6 +101,9 @@ record AvailableTables(SchemaEdit edit) {
             if (now.primaryKey().isEmpty())
                 throw SqlException.unsupported(
                         "a table with neither transactions nor a primary key");
+            String card = MergeCard.linesOf(now);
+            if (old == null || !card.equals(MergeCard.linesOf(old)))
+                edit.notice(Notice.of("concurrent writes to " + now.name() + card));
             for (IndexDefinition index : now.indexes())
                 if (!index.isPrimary()
                         && (old == null
@@ -126,6 +133,30 @@ record AvailableTables(SchemaEdit edit) {
                                             .map(number -> table.column(number).name())
                                             .collect(Collectors.joining(", "))
                                     + "), because the table's columns merge separately"));
+    }
+
+    /// Stops the table's writers, and gives it empty storage in a new keyspace of the same policy.
+    TableDefinition withNewKeyspace(TableDefinition table) {
+        TableStorage old = table.storage();
+        edit.context()
+                .transaction()
+                .stoppedTables()
+                .stop(edit.catalogOfStorage().table(table.oid()));
+        Map<String, String> options =
+                new PolicyAlteration(edit)
+                        .presentOptions(old, edit.database().store().policy(old.keyspace().name()));
+        // A new table would inherit the placement of its database.
+        options.putIfAbsent(Placement.PLACES, PolicyAlteration.unset(Placement.PLACES));
+        TableStorage created =
+                new TablePlacement(edit)
+                        .placeAsWritten(
+                                edit.newId(),
+                                PolicyAlteration.asText(options),
+                                table.name(),
+                                _ -> {});
+        return edit.withNewStorage(
+                table.withStorage(
+                        new TableStorage(created.keyspace(), created.id(), old.options())));
     }
 
     /// Fills new indexes now if nobody else can write the table, and else leaves that to

@@ -114,6 +114,11 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                 warn(
                         named("column", column.name())
                                 + " is no longer a counter or set, so its concurrent updates undo each other");
+        if (from.hasCells())
+            edit.notice(
+                    Notice.of(
+                            named("the conflicts of table", table.name())
+                                    + " are not copied; capstan_conflicts() lists them until the conversion ends"));
         if (from.hasCells() && keepsWholeRows())
             warn(
                     "it will keep whole rows, so a transaction can write only one, and updates of different columns can undo each other");
@@ -139,7 +144,7 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
     private String mergeOptions() {
         return table.storage().options().stream()
                 .map(option -> option.split("=", 2))
-                .filter(parts -> MergedColumns.isOption(parts[0]))
+                .filter(parts -> MergedColumns.namesColumns(parts[0]))
                 .map(parts -> parts[0] + " = '" + parts[1].replace("'", "''") + "'")
                 .collect(Collectors.joining(", "));
     }

@@ -76,10 +76,14 @@ record ConversionTarget(
                             "converting a table from or to a policy without transactions");
         onceAccepted.run();
         obstacles.warnOfLosses();
-        return draft.isDirectory() && options.keySet().stream().noneMatch(MergedColumns::isOption)
-                ? new DirectoryTables(edit).createStorage(table.withStorage(draft))
-                : new TablePlacement(edit)
-                        .place(edit.newId(), table.name(), DumpedPolicies.parse(draft.options()));
+        if (draft.isDirectory() && options.keySet().stream().noneMatch(MergedColumns::isOption))
+            return new DirectoryTables(edit).createStorage(table.withStorage(draft));
+        var placement = new TablePlacement(edit);
+        return table.hasCells()
+                ? placement.placeAsWritten(
+                        edit.newId(), draft.options(), table.name(), edit::notice)
+                : placement.place(
+                        edit.newId(), table.name(), DumpedPolicies.parse(draft.options()));
     }
 
     /// Options that the statement does not name stay, if the new policy can have them.

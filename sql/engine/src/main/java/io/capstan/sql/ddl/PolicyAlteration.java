@@ -17,6 +17,7 @@ import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.schema.UpdateRule;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.AlterAction;
@@ -96,7 +97,10 @@ record PolicyAlteration(SchemaEdit edit) {
                 .map(Option::name)
                 .filter(PolicyAlteration::canReset)
                 .distinct()
-                .map(name -> name + "=" + unset(name))
+                .map(name ->
+                        name.equals(UpdateRule.OPTION)
+                                ? UpdateRule.DEFAULT
+                                : name + "=" + unset(name))
                 .toList();
     }
 
@@ -124,9 +128,10 @@ record PolicyAlteration(SchemaEdit edit) {
                                         "")));
                 return;
             }
-        } else if (asMap(written).keySet().stream().anyMatch(MergedColumns::isOption)) {
+        } else if (asMap(written).keySet().stream().anyMatch(MergedColumns::namesColumns)) {
             throw SqlException.unsupported("a counter or set in a key-value table");
         }
+        new TablePlacement(edit).requireMergeOptions(storage.keyspace(), written);
         alterWithinKind(table, written, withoutDirectory(table, given), from);
     }
 
@@ -144,7 +149,7 @@ record PolicyAlteration(SchemaEdit edit) {
 
     /// With what `capstan table alter` has changed. Fewer replicas than the default only mean that
     /// nodes are missing.
-    private Map<String, String> presentOptions(TableStorage storage, TablePolicy policy) {
+    Map<String, String> presentOptions(TableStorage storage, TablePolicy policy) {
         List<String> placed =
                 storage.withPlacement(store().shards().placement(storage.keyspace().name()))
                         .options();
@@ -170,7 +175,8 @@ record PolicyAlteration(SchemaEdit edit) {
                         .change(oldPlacement);
         Keyspace keyspace = storage.keyspace();
         if (!shares) {
-            requireNoBlock(table);
+            if (!changes.ofPolicy().isEmpty() || !changes.ofPlacement().isEmpty())
+                requireNoBlock(table);
             alterOnline(name, changes);
             accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
         } else if (!to.equals(from) || !named.isEmpty()) {

@@ -1,5 +1,7 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ForeignKey;
@@ -8,6 +10,8 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.StoppedTables;
+import io.capstan.sql.table.transaction.StoredConflicts;
 import io.capstan.sql.table.write.DeferrableKeys;
 import io.capstan.sql.table.write.ExclusionChecks;
 import io.capstan.sql.table.write.RowRules;
@@ -80,10 +84,15 @@ final class StorageUpdate {
                         .map(IndexDefinition::oid)
                         .equals(table.primaryKey().map(IndexDefinition::oid));
         boolean moved = !old.storage().keyspace().equals(table.storage().keyspace());
-        if (!sameKey
-                || moved
-                || TypeRules.changesKeys(old, table)
-                || (recomputation != null && recomputation.tableOid() == table.oid())) {
+        boolean isRewritten =
+                !sameKey
+                        || moved
+                        || TypeRules.changesKeys(old, table)
+                        || (recomputation != null && recomputation.tableOid() == table.oid());
+        if (old.hasCells() && !moved && updatesAvailable(old, table, isRewritten)) return;
+        if (isRewritten) {
+            edit.change().excludeReaders(old);
+            edit.change().excludeWriters(old);
             rewrite(old, edit.withNewStorage(table));
             return;
         }
@@ -119,6 +128,41 @@ final class StorageUpdate {
                                         builder.fill(
                                                 context.writable(table).stored().scanAll(context),
                                                 newIndexes)));
+    }
+
+    /// Returns whether it has copied the table, which also checks its rows.
+    private boolean updatesAvailable(
+            TableDefinition old, TableDefinition table, boolean isRewritten) {
+        StoppedTables stopped = context.transaction().stoppedTables();
+        if (!stopped.isPublished(old)) return false;
+        boolean isChecked =
+                (hasNewNotNull(old, table) || hasNewCheck(old, table))
+                        && !constrainsOnlyNewColumns(old, table);
+        boolean awaitsDrop =
+                stopped.waitsForWritersOf(old)
+                        && old.columns().stream()
+                                .anyMatch(column -> table.position(column.number()) < 0);
+        // The transaction may have carried the column's values elsewhere, so no write to it may
+        // follow.
+        if (!isRewritten
+                && !isChecked
+                && !(awaitsDrop && context.transaction().schema().hasUsed(old))) {
+            if (awaitsDrop) stopped.awaitAllNodes(old);
+            return false;
+        }
+        TableDefinition copy = new AvailableTables(edit).withNewKeyspace(table);
+        rewrite(old, copy);
+        long incomplete = new StoredConflicts(edit.database(), old).copyTo(copy);
+        if (incomplete > 0)
+            edit.notice(
+                    Notice.warning(
+                            SqlState.WARNING,
+                            "table \""
+                                    + table.name()
+                                    + "\": the values of "
+                                    + incomplete
+                                    + " conflicts are not kept, because the type of their column or key changes"));
+        return true;
     }
 
     private boolean isEmpty(TableDefinition table) {
@@ -166,8 +210,6 @@ final class StorageUpdate {
     }
 
     private void rewrite(TableDefinition old, TableDefinition table) {
-        edit.change().excludeReaders(old);
-        edit.change().excludeWriters(old);
         edit.put(table);
         var source = new StoredTable(before.schema(old.schemaOid()).name(), old);
         RowCursor oldRows = source.scanAll(context);

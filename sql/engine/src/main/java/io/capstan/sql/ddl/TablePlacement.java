@@ -14,10 +14,13 @@ import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.schema.UpdateRule;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.syntax.Option;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Chooses the keyspace of a new table from the options in its `WITH (...)`.
 ///
@@ -25,8 +28,40 @@ import java.util.Optional;
 /// A hash table gets its own, as does one without transactions. So does a table with a placement,
 /// which can then change without copying rows.
 record TablePlacement(SchemaEdit edit) {
+    /// For a table that has not merged by column before.
     TableStorage place(int oid, String table, List<Option> written) {
-        List<String> texts = TableOptions.asText(written);
+        TableStorage storage =
+                placeAsWritten(oid, TableOptions.asText(written), table, edit::notice);
+        if (!storage.keyspace().hasCells()
+                || UpdateRule.in(storage.options()) != UpdateRule.EARLIER
+                || edit.access().hasEarlierRules()) return storage;
+        return new TableStorage(
+                storage.keyspace(),
+                storage.id(),
+                Stream.concat(storage.options().stream(), Stream.of(UpdateRule.DEFAULT)).toList());
+    }
+
+    /// Refuses the options of merging that such a keyspace, or the cluster, cannot have.
+    void requireMergeOptions(Keyspace keyspace, List<String> texts) {
+        boolean namesRule = UpdateRule.in(texts) != UpdateRule.EARLIER;
+        if (namesRule)
+            edit.database().store().require(Feature.CONCURRENT_VALUES, "the option updates");
+        if (keyspace.hasCells()
+                || texts.stream()
+                        .noneMatch(text ->
+                                MergedColumns.isOption(text.split("=", 2)[0])
+                                        && !text.endsWith("="))) return;
+        edit.database().store().require(Feature.SQL_CELLS, "a counter or set");
+        throw new SqlException(
+                        SqlState.INVALID_PARAMETER_VALUE,
+                        (namesRule ? "the option updates needs" : "counters and sets need")
+                                + " a table whose rows merge by column")
+                .withHint(
+                        "Use replication='multi_primary' or 'quorum', without ttl, sloppy, conditional or consistency='linearizable'.");
+    }
+
+    TableStorage placeAsWritten(
+            int oid, List<String> texts, String table, Consumer<Notice> notices) {
         TableOptions options = TableOptions.of(texts);
         PolicyCheck.Accepted accepted = options.newPolicy(edit.protocols());
         TablePolicy policy = accepted.policy();
@@ -34,17 +69,9 @@ record TablePlacement(SchemaEdit edit) {
                 options.change(Placement.NONE).isNone()
                         && (texts.isEmpty() || policy.equals(policyOf(List.of())));
         Placement placement = isOrdinary ? Placement.NONE : options.newPlacement(edit);
-        accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
+        accepted.notices().forEach(text -> notices.accept(Notice.of(text)));
         TableOptions.StoredPolicy stored = options.stored(edit);
-        if (!stored.keyspace(newName(oid, false)).hasCells()
-                && written.stream().map(Option::name).anyMatch(MergedColumns::isOption)) {
-            edit.database().store().require(Feature.SQL_CELLS, "a counter or set");
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
-                            "counters and sets need a table whose rows merge by column")
-                    .withHint(
-                            "Use replication='multi_primary' or 'quorum', without ttl, sloppy, conditional or consistency='linearizable'.");
-        }
+        requireMergeOptions(stored.keyspace(newName(oid, false)), texts);
         // DirectoryTables replaces this storage once the columns are known.
         if (DirectoryOptions.namesDirectory(options.ofPolicy()))
             return new TableStorage(mainKeyspace(), edit.newId(), texts);
@@ -62,7 +89,7 @@ record TablePlacement(SchemaEdit edit) {
                             .store()
                             .createKeyspace(
                                     keyspace.name(), stored.options(), placement, Optional.empty());
-            edit.notice(Notice.of(card.replace(keyspace.name(), table).stripTrailing()));
+            notices.accept(Notice.of(card.replace(keyspace.name(), table).stripTrailing()));
         }
         return new TableStorage(keyspace, id, texts).withPlacement(placement);
     }

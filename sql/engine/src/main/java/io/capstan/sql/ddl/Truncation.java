@@ -29,7 +29,7 @@ record Truncation(SchemaEdit edit) {
         }
         for (TableDefinition named : tables) {
             TableDefinition table = edit.table(named.oid());
-            edit.put(edit.withNewStorage(table));
+            edit.put(table.hasCells() ? emptied(table) : edit.withNewStorage(table));
             if (!truncate.restartIdentity()) continue;
             for (SequenceDefinition sequence : edit.catalog().sequencesOf(table.oid()))
                 edit.put(sequence.restarted(edit.newId(), sequence.options().start()));
@@ -39,6 +39,15 @@ record Truncation(SchemaEdit edit) {
         new StorageUpdate(edit).run();
         triggers.fireAfter();
         edit.markStorageCurrent();
+    }
+
+    /// A node that has not heard of the new storage would go on writing the old one.
+    private TableDefinition emptied(TableDefinition available) {
+        // This checks the rights before any writer stops.
+        edit.put(available);
+        return edit.context().transaction().stoppedTables().waitsForWritersOf(available)
+                ? new AvailableTables(edit).withNewKeyspace(available)
+                : edit.withNewStorage(available);
     }
 
     private List<TableDefinition> withChildren(Ddl.Truncate truncate) {

@@ -38,7 +38,8 @@ final class ChangePlan implements DmlPlan {
         this.set =
                 assignments.isEmpty()
                         ? null
-                        : new SetClause(destination, target.scope(), assignments, false);
+                        : new SetClause(
+                                destination, target.scope(), assignments, SetIntents.Use.UPDATE);
     }
 
     @Override

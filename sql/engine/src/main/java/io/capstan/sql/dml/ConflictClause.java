@@ -3,6 +3,7 @@ package io.capstan.sql.dml;
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
+import io.capstan.sql.cell.Intent;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
@@ -34,6 +35,7 @@ final class ConflictClause {
     private final List<IndexDefinition> arbiters;
     private final @Nullable SetClause set;
     private final @Nullable RowExpression condition;
+    private final List<Intent> intentsOfInsert;
 
     /// Whether the condition must not see a row that row-level security hides.
     private final boolean mayLeak;
@@ -64,7 +66,14 @@ final class ConflictClause {
                 throughView
                         ? scope.and("excluded", destination.relation())
                         : scope.and("excluded", target.stored().columns());
-        set = updates ? new SetClause(updated, both, clause.assignments(), true) : null;
+        set =
+                updates
+                        ? new SetClause(
+                                updated, both, clause.assignments(), SetIntents.Use.ON_CONFLICT)
+                        : null;
+        intentsOfInsert =
+                SetIntents.ofConditionalInsert(
+                        updated, set == null ? List.of() : set.intentsOfInsert());
         condition = clause.where() == null ? null : both.condition(clause.where(), Clause.WHERE);
         mayLeak =
                 condition != null
@@ -87,11 +96,7 @@ final class ConflictClause {
 
     /// Begins one run, which inserts through `inserts`.
     Run open(Execution execution, RowChanges inserts) {
-        if (set != null && table.hasCells())
-            ((WriteContext) execution.context())
-                    .transaction()
-                    .availableWrites()
-                    .updateOnConflict(table, set.relativeColumns());
+
         return new Run(
                 execution,
                 (TableChanges) inserts,
@@ -148,6 +153,7 @@ final class ConflictClause {
                 @Nullable Object[] existing =
                         updates == null ? null : writer.findDuplicate(row, arbiters);
                 if (updates == null || existing == null) {
+                    SetIntents.announce(updated, row, intentsOfInsert, execution);
                     inserts.write(List.of(new RowChange(null, row)));
                     affected.add(row);
                     continue;

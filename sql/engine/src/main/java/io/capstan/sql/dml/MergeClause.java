@@ -4,6 +4,7 @@ import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.MergeJoinPlan;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
+import io.capstan.sql.cell.Intent;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Execution;
@@ -39,7 +40,8 @@ final class MergeClause {
                         : scope.condition(syntax.condition(), Clause.MERGE_WHEN);
         set =
                 syntax.action() instanceof Dml.MergeAction.Update update
-                        ? new SetClause(destination, scope, update.assignments(), true)
+                        ? new SetClause(
+                                destination, scope, update.assignments(), SetIntents.Use.MERGE)
                         : null;
         given =
                 syntax.action() instanceof Dml.MergeAction.Insert insert
@@ -76,6 +78,10 @@ final class MergeClause {
             case Dml.MergeAction.Delete _ -> Optional.of(WriteOperation.DELETE);
             case Dml.MergeAction.Nothing _ -> Optional.empty();
         };
+    }
+
+    List<Intent> intentsOfInsert() {
+        return set == null ? List.of() : set.intentsOfInsert();
     }
 
     List<Integer> assignedColumns() {

@@ -1,6 +1,7 @@
 package io.capstan.sql.dml;
 
 import io.capstan.sql.binder.MergeJoinPlan;
+import io.capstan.sql.cell.Intent;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -44,6 +45,7 @@ final class MergePlan implements DmlPlan {
     private final MergeJoinPlan join;
     private final List<MergeClause> clauses;
     private final List<Integer> keyPositions;
+    private final List<Intent> intentsOfInsert;
 
     MergePlan(Dml.Merge merge, Destination destination, MergeJoinPlan join) {
         this.destination = destination;
@@ -53,6 +55,12 @@ final class MergePlan implements DmlPlan {
                 merge.clauses().stream()
                         .map(clause -> new MergeClause(clause, destination, join))
                         .toList();
+        intentsOfInsert =
+                SetIntents.ofConditionalInsert(
+                        destination,
+                        clauses.stream()
+                                .flatMap(clause -> clause.intentsOfInsert().stream())
+                                .toList());
         keyPositions =
                 table.primaryIndex().orElseThrow().parts().stream()
                         .map(Index.Part::column)
@@ -222,6 +230,9 @@ final class MergePlan implements DmlPlan {
                 applyPending();
             pending.add(clause.change(input, targetOf(clause), execution));
             if (isMatched(input)) changedInBatch.add(Arrays.asList(key(input)));
+            else
+                SetIntents.announce(
+                        destination, pending.getLast().result(), intentsOfInsert, execution);
             pendingBytes += RowBatches.heapBytes(pending.getLast().result());
             if (pendingBytes >= 2 * RowBatches.MAX_HEAP_BYTES) applyPending();
         }

@@ -74,13 +74,13 @@ final class ChangeFunction {
                         hiddenColumns(context, table),
                         call.context()::reserveValue);
         SessionAccess access = context.access();
-        requireAllRows(access, access.rights(), table);
+        requireAllRows(access, access.rights(), table, "a feed");
         SqlChanges.Page page =
                 SessionFunctions.values(call).changes().read(wanted, context.deadline());
         // The page may have changes from after the snapshot, and so from after a revocation.
         if (access.isSuperuser()) return page;
         Rights newest = access.rights().in(context.database().newestCatalogOf(database));
-        requireAllRows(access, newest, table);
+        requireAllRows(access, newest, table, "a feed");
         SqlTransaction start =
                 SqlTransaction.withSnapshot(
                         context.database(),
@@ -114,7 +114,8 @@ final class ChangeFunction {
         return millis;
     }
 
-    private static void requireAllRows(SessionAccess access, Rights held, TableDefinition table) {
+    static void requireAllRows(
+            SessionAccess access, Rights held, TableDefinition table, String what) {
         if (access.isSuperuser()) return;
         var rights = new FeedRights(held);
         if (!rights.maySelect(table.oid()))
@@ -123,7 +124,9 @@ final class ChangeFunction {
             throw access.denial(
                             "row-level security hides rows of table "
                                     + table.name()
-                                    + ", and a feed would show them")
-                    .withHint("Follow it as a role with BYPASSRLS.");
+                                    + ", and "
+                                    + what
+                                    + " would show them")
+                    .withHint("Use a role with BYPASSRLS.");
     }
 }

@@ -27,6 +27,7 @@ import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.statistics.StatisticsCache;
 import io.capstan.sql.table.transaction.CatalogCache;
+import io.capstan.sql.table.transaction.ConflictSweep;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.DatabaseCreation;
 import io.capstan.sql.table.transaction.IndexFilling;
@@ -55,6 +56,7 @@ public final class Engine {
     private static final long SEARCH_INTERVAL_MICROS = 86_400_000_000L;
 
     private volatile long nextSearchMicros;
+    private final ConflictSweep conflicts = new ConflictSweep();
 
     private final StoredRoles storedRoles = new StoredRoles();
     private final StatisticsCache statistics = new StatisticsCache();
@@ -67,7 +69,11 @@ public final class Engine {
 
     public Engine(Environment environment, SequenceBlocks.Mutex mutex) {
         this.environment = environment;
-        this.blocks = new SequenceBlocks(mutex, environment::randomLong);
+        this.blocks =
+                new SequenceBlocks(
+                        mutex,
+                        environment::randomLong,
+                        change -> environment.spareValues().update(change));
         this.templates = new StatementTemplates(mutex);
         this.startMicros = environment.unixMicros();
     }
@@ -165,19 +171,20 @@ public final class Engine {
         }
     }
 
-    /// Removes the rows of dropped, truncated and rewritten tables, as VACUUM does. A node calls
-    /// this now and then in the background; after a [KvException], the next call goes on. Returns
-    /// whether all is removed.
+    /// Removes the rows of dropped, truncated and rewritten tables, as VACUUM does, and records
+    /// conflicts. A node calls this now and then in the background; after a [KvException], the next
+    /// call goes on. Returns whether all is removed.
     public boolean removeUnusedStorage(KvDatabase store, WaitLimit limit) {
         DatabaseCreation.dropAbandonedDrafts(store, environment.unixMicros());
         boolean searches = environment.unixMicros() >= nextSearchMicros;
         boolean finished = true;
-        for (Database database : databases(store, limit)) {
+        List<Database> databases = databases(store, limit);
+        for (Database database : databases) {
             finished &= new StorageCleaner(database, environment.minRowsToClear()).run(searches);
             if (database.hasAvailableTables()) finished &= new IndexFilling(database).run();
         }
         if (searches) nextSearchMicros = environment.unixMicros() + SEARCH_INTERVAL_MICROS;
-        return finished;
+        return conflicts.run(databases) && finished;
     }
 
     /// Analyzes the tables that have changed enough, and removes the statistics of dropped ones. A

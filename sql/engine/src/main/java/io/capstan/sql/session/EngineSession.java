@@ -224,7 +224,7 @@ final class EngineSession implements SqlSession {
     public KvTransaction storeTransaction() {
         Invariant.check(context.state().isInBlock(), "no transaction block is open");
         SqlTransaction transaction = context.state().start(StatementRunner.Mode.ONE_OF_SEVERAL);
-        transaction.quorumWrites().noteOtherWrites();
+        transaction.beSagaStep();
         return transaction.store();
     }
 

@@ -7,6 +7,7 @@ import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.system.SystemSession.LogFile;
 import io.capstan.sql.table.statistics.DatabaseCounters;
+import io.capstan.sql.table.transaction.SpareValues;
 import io.capstan.sql.table.transaction.StorageCleaner;
 import java.util.Collections;
 import java.util.List;
@@ -43,6 +44,10 @@ public interface Environment {
 
     default DatabaseCounters counters(String database) {
         return DatabaseCounters.NONE;
+    }
+
+    default SpareValues.File spareValues() {
+        return SpareValues.File.NONE;
     }
 
     /// Empty without a node.

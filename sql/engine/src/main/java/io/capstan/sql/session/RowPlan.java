@@ -17,9 +17,11 @@ import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
@@ -50,6 +52,7 @@ final class RowPlan implements Plan {
     private final BoundStatement bound;
     private final boolean isReplayable;
     private final boolean onlyReads;
+    private boolean writesOnlyAvailableTables;
     private @Nullable List<Integer> readOids;
     private @Nullable List<TableDefinition> tables;
     private @Nullable TableDefinition directTable;
@@ -69,6 +72,9 @@ final class RowPlan implements Plan {
         }
         bound = binder.finish();
         bound.modifications().postponeUnread(body instanceof Writing(DmlPlan main) ? main : null);
+        List<TableDefinition> written = onlyWrites() ? writtenTables() : List.of();
+        writesOnlyAvailableTables =
+                !written.isEmpty() && written.stream().allMatch(TableDefinition::hasCells);
         isReplayable = isReplayable(body, bound);
         onlyReads = body instanceof Reading && !bound.modifies() && !bound.locksRows();
     }
@@ -331,7 +337,10 @@ final class RowPlan implements Plan {
         SqlTransaction transaction = context.transaction();
         if (onlyReads() && usesRelations() && !context.routines().isRunning())
             transaction.levels().chooseRoute(tables(), !callsRoutines() && !bound.isVolatile());
-        if (!onlyReads()) transaction.levels().beginWrite(tables(), callsRoutines());
+        if (choosesRouteOfWrite())
+            transaction.levels().chooseRouteOfWrite(tables(), this::mayReadOtherTables);
+        else if (!onlyReads() && !writesOnlyAvailableTables)
+            transaction.levels().beginWrite(tables(), callsRoutines());
         transaction.local().announce(callsRoutines());
         for (TableDefinition table : tables()) transaction.announce(table);
         if (context.database().temporary().hasLostAny()) requireNoLostObject();
@@ -352,6 +361,10 @@ final class RowPlan implements Plan {
         return bound.start(context, parameters);
     }
 
+    private boolean choosesRouteOfWrite() {
+        return writesOnlyAvailableTables && !context.routines().isRunning();
+    }
+
     private void requireNoLostObject() {
         context.deadline().requireThread();
         context.transaction().verifyCatalog();
@@ -365,7 +378,7 @@ final class RowPlan implements Plan {
         SqlTransaction transaction = context.transaction();
         transaction.local().announce(false);
         for (TableDefinition table : tables()) {
-            if (onlyReads() && transaction.levels().isWeak(table))
+            if ((onlyReads() || writesOnlyAvailableTables) && transaction.levels().isWeak(table))
                 transaction.local().useWeakly(table);
             else transaction.announce(table);
         }
@@ -387,14 +400,42 @@ final class RowPlan implements Plan {
 
     /// The rest of the transaction would rely on a lock that does not exist.
     private void requireLockableTables() {
-        for (Relation relation :
-                context.state().isInBlock() ? bound.relations() : bound.lockedTables())
+        for (Relation relation : bound.lockedTables())
             if (relation instanceof StoredTable table
                     && !table.definition().storage().keyspace().transactional())
                 throw SqlException.unsupported(
-                        "locking rows in a query on non-transactional table \""
-                                + table.name()
-                                + "\"");
+                        "locking rows of non-transactional table \"" + table.name() + "\"");
+    }
+
+    /// A saga explains its steps before it starts.
+    private void requireRunnableInSaga() {
+        requireLockableTables();
+        for (TableDefinition table : writtenTables())
+            if (!table.storage().keyspace().transactional() && !table.hasCells())
+                throw SqlException.unsupported(
+                                "writing table \"" + table.name() + "\" in a saga's step")
+                        .withDetail(
+                                "The table keeps whole rows, which cannot commit together with the saga's progress.");
+    }
+
+    /// Also those whose rows it locks.
+    private List<TableDefinition> writtenTables() {
+        List<TableDefinition> written = new ArrayList<>();
+        for (Need need : bound.needs())
+            if (need.privileges() != SqlPrivilege.SELECT.bit()
+                    && need.relation() instanceof StoredTable table)
+                written.add(table.definition());
+        return written;
+    }
+
+    private boolean mayReadOtherTables() {
+        return callsRoutines()
+                || writtenTables().stream()
+                        .anyMatch(table ->
+                                !context.names()
+                                        .catalog()
+                                        .childrenOf(TriggerDefinition.class, table.oid())
+                                        .isEmpty());
     }
 
     /// Whether the statistics of its tables have changed so much that it should be planned again.
@@ -404,6 +445,7 @@ final class RowPlan implements Plan {
 
     List<String> explain(boolean showsCosts, @Nullable ExecutionStatistics analyzed) {
         bound.requirePrivileges(context);
+        if (context.transaction().isSagaStep()) requireRunnableInSaga();
         return explain(new PlanPrinter(bound.estimates(), showsCosts, analyzed));
     }
 
@@ -464,6 +506,7 @@ final class RowPlan implements Plan {
         bound.modifications().runLate(execution);
         context.writes().finish();
         context.transaction().verifier().verifyWrittenTables(affected.count() > 0);
+        if (choosesRouteOfWrite()) context.transaction().levels().finishWrite();
         String command = plan.command().equals("INSERT") ? "INSERT 0" : plan.command();
         StatementResult result =
                 StatementResult.changed(command, affected.count(), affected.returned());

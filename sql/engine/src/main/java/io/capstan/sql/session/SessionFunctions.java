@@ -39,6 +39,7 @@ final class SessionFunctions {
                 NotificationCommands.register(registry);
                 SagaStarts.register(registry);
                 ChangeFunction.register(registry);
+                ConflictFunction.register(registry);
                 LargeObjectFunctions.register(registry.volatileResult());
                 TextSearchFunctions.registerForSessions(registry);
                 SharedSnapshots.register(registry.volatileResult());

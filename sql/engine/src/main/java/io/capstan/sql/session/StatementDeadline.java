@@ -5,6 +5,7 @@ import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.LockOwner;
 import io.capstan.sql.store.WaitLimit;
@@ -101,6 +102,11 @@ final class StatementDeadline implements WaitLimit {
     @Override
     public void requireThread() {
         loop.requireThread();
+    }
+
+    @Override
+    public boolean waitsForAbsentNodes() {
+        return settings.get(Setting.WAIT_FOR_ABSENT_NODES).equals("on");
     }
 
     @Override

@@ -26,7 +26,7 @@ public record BoundText(KeyFormat format, TypeContext context) {
             SqlType type = format.types().get(i);
             Optional<KeyDecoding.Part> found =
                     KeyDecoding.first(rest, type, part.descending(), part.nullsFirst());
-            Optional<String> text = found.flatMap(each -> literal(type, each.value()));
+            Optional<String> text = found.flatMap(each -> literal(type, each.value(), context));
             if (text.isEmpty()) break;
             values.add(text.get());
             rest = rest.slice(found.orElseThrow().length(), rest.length());
@@ -40,7 +40,8 @@ public record BoundText(KeyFormat format, TypeContext context) {
     }
 
     /// Empty for a number that is out of the type's range.
-    private Optional<String> literal(SqlType type, @Nullable Object value) {
+    public static Optional<String> literal(
+            SqlType type, @Nullable Object value, TypeContext context) {
         if (value == null) return Optional.of("NULL");
         if (value instanceof Boolean) return Optional.of(value.toString());
         try {

@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
+import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.cell.CellWriter;
+import io.capstan.sql.cell.Intent;
 import io.capstan.sql.cell.RowCells;
+import io.capstan.sql.cell.RowConflicts;
+import io.capstan.sql.cell.RowEdit;
+import io.capstan.sql.cell.Slots;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
@@ -15,11 +21,15 @@ import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.time.DateTimes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// The stored form of an available table.
@@ -40,28 +50,113 @@ class RowCellsTest {
                 true);
     }
 
+    private final TableDefinition table =
+            TableDefinition.empty(
+                            1,
+                            2,
+                            "t",
+                            new TableStorage(
+                                    Keyspace.ofCells("sql.d.table_1", false),
+                                    7,
+                                    List.of("counters=n", "sets=s")))
+                    .withColumns(
+                            List.of(
+                                    TableColumn.of(1, "id", SqlType.INT4),
+                                    TableColumn.of(2, "a", SqlType.TEXT),
+                                    TableColumn.of(3, "n", SqlType.INT8),
+                                    TableColumn.of(4, "s", SqlType.INT4.array())))
+                    .with(index(3, IndexDefinition.Kind.PRIMARY_KEY, 0, 1))
+                    .with(
+                            index(4, IndexDefinition.Kind.PLAIN, 8, 2)
+                                    .with(IndexDefinition.State.FILLING));
+    private final ColumnRowFormat format = new ColumnRowFormat(table);
+    private final RowCells cells = new RowCells(table);
+    private final Slots slots =
+            new Slots() {
+                private final Set<Long> tickets = new TreeSet<>();
+                private long number;
+
+                @Override
+                public Bytes newSlot() {
+                    return Slots.tagOf("n1").concat(Bytes.ofLong(++number).slice(5, 8));
+                }
+
+                @Override
+                public void keepTicket(long ticket) {
+                    tickets.add(ticket);
+                }
+
+                @Override
+                public boolean takeTicket(long ticket) {
+                    return tickets.remove(ticket);
+                }
+            };
+    private long nanos;
+
+    /// The row after a write of column `a`; null deletes it.
+    private Cells write(Cells seen, @Nullable String value, Intent... intents) {
+        RowEdit edit =
+                new RowEdit(format.key(new Object[] {1L}), seen, null, cells.row(seen), List.of())
+                        .with(
+                                value == null
+                                        ? null
+                                        : format.value(
+                                                new Object[] {1L, value, 0L, ArrayValue.EMPTY}),
+                                List.of(intents));
+        nanos += 1_000_000;
+        return seen.merge(cells.write(edit, new CellWriter(nanos, 0, slots)).orElseThrow().cells());
+    }
+
+    @Test
+    void aBusyRowDoesNotGrow() {
+        Cells row = Cells.NONE;
+        for (int i = 0; i < 100; i++)
+            row =
+                    write(
+                            write(
+                                    write(row, "x", Intent.ofRow(Intent.Kind.INSERTS_IF_ABSENT)),
+                                    "y"),
+                            null);
+        assertThat(row.all()).hasSize(4).noneMatch(cell -> cell.kind() == Cell.Kind.VALUE);
+    }
+
+    @Test
+    void conditionalInsertsOfOneLargeValueStoreItOnce() {
+        Cells row = Cells.NONE;
+        for (int i = 0; i < 5; i++)
+            row =
+                    row.merge(
+                            write(
+                                    Cells.NONE,
+                                    "x".repeat(100_000),
+                                    Intent.ofRow(Intent.Kind.INSERTS_IF_ABSENT)));
+        assertThat(row.encode().length()).isBetween(100_000, 101_000);
+    }
+
+    @Test
+    void aRecordEndsAfterAWeek() {
+        Cells row = write(Cells.NONE, "x").merge(write(Cells.NONE, "y"));
+        Cells swept = row.merge(new RowConflicts(cells, row, 0).sweep());
+        assertThat(cells.row(swept)).isEqualTo(cells.row(row));
+        assertThat(new RowConflicts(cells, swept, 6 * DateTimes.DAY_MICROS).all()).hasSize(1);
+        assertThat(new RowConflicts(cells, swept, 7 * DateTimes.DAY_MICROS).all()).isEmpty();
+    }
+
+    @Test
+    void slotsAndRecordsAreTheGoldenBytes() throws IOException {
+        Cells inserted =
+                write(Cells.NONE, "x", Intent.ofRow(Intent.Kind.INSERTS_IF_ABSENT))
+                        .merge(write(Cells.NONE, "y"))
+                        .merge(write(Cells.NONE, "z"));
+        Cells counted =
+                inserted.merge(Cells.of(Cell.value(3, Bytes.ofLong(1), Bytes.ofLong(10), nanos)));
+        Cells row = write(counted, "last", Intent.of(Intent.Kind.ASSIGNS, 3));
+        assertThat(Files.readAllLines(GOLDEN.resolveSibling("cells-15.txt")))
+                .containsExactly(row.encode().hex());
+    }
+
     @Test
     void itsDefinitionRowsAndEntriesAreTheGoldenBytes() throws IOException {
-        TableDefinition table =
-                TableDefinition.empty(
-                                1,
-                                2,
-                                "t",
-                                new TableStorage(
-                                        Keyspace.ofCells("sql.d.table_1", false),
-                                        7,
-                                        List.of("counters=n", "sets=s")))
-                        .withColumns(
-                                List.of(
-                                        TableColumn.of(1, "id", SqlType.INT4),
-                                        TableColumn.of(2, "a", SqlType.TEXT),
-                                        TableColumn.of(3, "n", SqlType.INT8),
-                                        TableColumn.of(4, "s", SqlType.INT4.array())))
-                        .with(index(3, IndexDefinition.Kind.PRIMARY_KEY, 0, 1))
-                        .with(
-                                index(4, IndexDefinition.Kind.PLAIN, 8, 2)
-                                        .with(IndexDefinition.State.FILLING));
-        var format = new ColumnRowFormat(table);
         Bytes row = format.value(new Object[] {1L, "x", 5L, ArrayValue.of(List.of(2L, 3L))});
         List<Mutation.Put> stored =
                 new RowCells(table).replacing(format.key(new Object[] {1L}), row, 9);

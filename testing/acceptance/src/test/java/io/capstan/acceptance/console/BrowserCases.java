@@ -239,6 +239,34 @@ abstract class BrowserCases {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE)
+    void aLostValueIsShownAsText() throws IOException {
+        SqlSession early = cluster.openSql();
+        SqlSession late = cluster.openSql();
+        try {
+            execute(
+                    early,
+                    "CREATE TABLE drafts (id int PRIMARY KEY, body text) WITH (replication = quorum, shards = 1)");
+            execute(late, "BEGIN");
+            execute(late, "INSERT INTO drafts VALUES (1, 'kept')");
+            execute(early, "INSERT INTO drafts VALUES (1, $$" + MARKUP + "$$)");
+            execute(late, "COMMIT");
+        } finally {
+            List.of(early, late).forEach(SqlSession::close);
+        }
+        browser.enter("Conflicts");
+        for (String text : List.of("overwritten", "'<img", "'kept'")) browser.awaitText(text);
+        inspectOnAllScreens("conflicts");
+    }
+
+    private static void execute(SqlSession session, String sql) {
+        Portal portal = session.parse(sql).getFirst().prepareOnce().bind(new Object[0]);
+        var _ = portal.next();
+        portal.close();
+        session.sync();
+    }
+
+    @Test
     void theComparisonMeasuresLevelsAndLeavesNoRow() throws IOException {
         browser.enter("Consistency");
         browser.enter("Measure");
@@ -288,14 +316,7 @@ abstract class BrowserCases {
     void statementsAndSessionsAreListedAndTheirTextStaysText() throws IOException {
         SqlSession session = cluster.openSql();
         try {
-            Portal portal =
-                    session.parse("SELECT 42 AS \"<b id=injected>\"")
-                            .getFirst()
-                            .prepareOnce()
-                            .bind(new Object[0]);
-            assertThat(portal.next()).containsExactly(42L);
-            portal.close();
-            session.sync();
+            execute(session, "SELECT 42 AS \"<b id=injected>\"");
             browser.enter("Sessions");
             browser.awaitText("SELECT 42 AS \"<b id=injected>\"");
             inspectOnAllScreens("sessions");

@@ -415,6 +415,24 @@ abstract class SqlAccessCases {
     }
 
     @Test
+    void conflictsNeedAllRowsAndTheirHistory() throws SQLException {
+        String query = "select count(*) from capstan_conflicts('drafts')";
+        run(
+                admin,
+                "create table drafts (id int primary key) with (replication = quorum, shards = 1)");
+        run(admin, "create user editor password 'first'; grant select on drafts to editor");
+        try (Connection editor = connect("editor", "first")) {
+            assertFails("42501", () -> run(editor, query));
+            assertFails("42501", () -> run(editor, "truncate drafts"));
+            run(admin, "grant pg_read_all_history to editor");
+            assertThat(run(editor, query)).isEqualTo("0");
+            run(admin, "alter table drafts enable row level security");
+            assertFails("42501", () -> run(editor, query));
+        }
+        run(admin, "drop table drafts");
+    }
+
+    @Test
     void policiesHoldForGrantsByName() throws SQLException {
         run(
                 admin,

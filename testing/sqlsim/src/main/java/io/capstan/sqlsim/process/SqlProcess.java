@@ -27,6 +27,7 @@ import io.capstan.sql.session.Engine;
 import io.capstan.sql.session.Environment;
 import io.capstan.sql.session.NodeRefresh;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.table.transaction.SpareValues;
 import io.capstan.sqlstore.BatchReplay;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
@@ -66,6 +67,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
 
     private Consumer<Bytes> answers = _ -> {};
     private Optional<SqlSagas> sagas = Optional.empty();
+    private SpareValues.File spareValues = SpareValues.File.NONE;
     private int sessions;
     private boolean ended;
 
@@ -92,9 +94,13 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         client = CapstanClient.builder().buildFor(this, runtime, () -> TraceContext.NONE);
         VersionCopies copies =
                 copiesVersions ? VersionCopies.of(client) : VersionCopies.none(client);
+        client.stopWaitingForAbsentNodes();
         store =
                 new ClusterStore(
-                        client, new Keyspaces(client, Protocols.REGISTRY), copies, () -> {});
+                        client,
+                        new Keyspaces(client, Protocols.REGISTRY, node.name()),
+                        copies,
+                        () -> {});
         startThread(
                 0,
                 new BatchReplay(client, new Keyspaces(client, Protocols.REGISTRY))::maintain,
@@ -245,6 +251,16 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     @Override
     public void received(NodeId from, Bytes frame) {
         if (isAlive()) answers.accept(frame);
+    }
+
+    /// Give all runs of one node the same file.
+    public void useSpareValues(SpareValues.File ofNode) {
+        spareValues = ofNode;
+    }
+
+    @Override
+    public SpareValues.File spareValues() {
+        return spareValues;
     }
 
     public void useSagas(SqlSagas ofNode) {

@@ -41,7 +41,7 @@ public record AvailableCarts(SqlRun run) implements Program {
     @Override
     public void run(SqlAttempt attempt) {
         Randomness random = run.random();
-        boolean inBlock = random.nextBoolean();
+        boolean inBlock = random.nextBoolean() || !run.isReadCommitted();
         if (inBlock) attempt.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
         for (int left = inBlock ? 2 : 1; left > 0; left--)
             attempt.execute(

@@ -119,7 +119,8 @@ public final class ConvertedTables implements Program {
                         .filter(_ -> attempt.run.random().chance(0.3))
                         .toList();
         tablesById.put(id, others);
-        if (!others.isEmpty()) attempt.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
+        if (!others.isEmpty() || !attempt.run.isReadCommitted())
+            attempt.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
         for (String table : others) attempt.execute("INSERT INTO " + table + " VALUES ($1)", id);
         attempt.execute("INSERT INTO carts VALUES ($1)", id);
         if (!others.isEmpty()) attempt.pause();
@@ -132,6 +133,7 @@ public final class ConvertedTables implements Program {
         long number = changes.add(attempt);
         boolean deletes = attempt.run.random().nextBoolean();
         if (deletes) deletions.put(id, number);
+        if (!attempt.run.isReadCommitted()) attempt.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
         SqlConnection.Answer answer =
                 deletes
                         ? attempt.execute("DELETE FROM carts WHERE id = $1", id)

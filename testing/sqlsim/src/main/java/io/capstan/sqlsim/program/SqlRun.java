@@ -94,6 +94,11 @@ public final class SqlRun {
         return run.config().faultKinds().contains(FaultKind.FULL_DISK);
     }
 
+    /// A multi-primary table may lose what only a lost disk had.
+    String availableReplication() {
+        return mayLoseDisks() ? "quorum" : "multi_primary";
+    }
+
     boolean mayLoseDisks() {
         return Stream.of(
                         FaultKind.WIPE,

@@ -46,12 +46,9 @@ public final class Votes implements Program {
     public List<String> schema() {
         String columns =
                 " (id bigint PRIMARY KEY, likes bigint, voters bigint[]) WITH (counters = likes, sets = voters, replication =  ";
-        // A multi-primary table may lose what only a lost disk had.
+
         return List.of(
-                "CREATE TABLE posts"
-                        + columns
-                        + (run.mayLoseDisks() ? "quorum" : "multi_primary")
-                        + ", shards = 2)",
+                "CREATE TABLE posts" + columns + run.availableReplication() + ", shards = 2)",
                 "CREATE TABLE photos" + columns + "quorum, shards = 1)",
                 "CREATE TABLE ballots (id bigint PRIMARY KEY)");
     }
@@ -62,7 +59,7 @@ public final class Votes implements Program {
         long number = run.nextNumber();
         Set<String> places = new TreeSet<>();
         attempt.onOutcome(outcome -> blocks.put(number, new Block(places, outcome)));
-        if (random.chance(0.2)) {
+        if (run.isReadCommitted() && random.chance(0.2)) {
             vote(attempt, number, places);
             return;
         }

@@ -2,6 +2,7 @@
 import { post, useTask } from '../api.js';
 import { Request } from '../tables/request.js';
 import { Button, Card, Failure, Grid, Heading, count, duration, html, plural, submitting } from '../ui.js';
+import { databasesOf } from './query.js';
 
 /** The script outlasts a visit to another page. */
 let draft = '';
@@ -12,7 +13,6 @@ export const cell = value => value ?? html`<i class="muted">NULL</i>`;
 /** @param {import('../app.js').PageProps} props */
 export default function Sql({ cluster }) {
   const [{ value: answer, error, busy }, start] = useTask();
-  const databases = new Set(['capstan', ...cluster.tables.flatMap(table => table.name.match(/^sql\.([^.]+)$/)?.[1] ?? [])]);
   const onKeyDown = event => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && event.target.form.requestSubmit();
   return html`
     <${Heading} title="SQL">Each run has a session of its own. Its statements form one transaction, unless they say otherwise.<//>
@@ -22,7 +22,7 @@ export default function Sql({ cluster }) {
       <div class="row">
         <${Button} type="submit" class="primary" off=${busy}>${busy ? 'Running…' : 'Run'}<//>
         <small role="status">${answer && !busy ? `Took ${duration(answer.tookMillis)}` : 'or press Ctrl+Enter'}</small>
-        <label class="end">Database<select name="database">${[...databases].map(name => html`<option>${name}</option>`)}</select></label>
+        <label class="end">Database<select name="database">${databasesOf(cluster).map(name => html`<option>${name}</option>`)}</select></label>
       </div>
     </form>
     <${Failure} error=${error ?? answer?.error} />

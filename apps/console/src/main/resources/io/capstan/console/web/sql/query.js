@@ -7,12 +7,15 @@ const REFRESH_MILLIS = 5000;
 /** A number that changes whenever a page should ask again. */
 export const refreshes = cluster => Math.floor(cluster.timeMillis / REFRESH_MILLIS);
 
+/** The names of the cluster's SQL databases. */
+export const databasesOf = cluster => [...new Set(['capstan', ...cluster.tables.flatMap(table => table.name.match(/^sql\.([^.]+)$/)?.[1] ?? [])])];
+
 /**
  * The rows of the last statement, as objects of texts, and the warnings about nodes that did not answer.
- * @type {(sql: string) => Promise<{rows: Record<string, ?string>[], count: number, notices: string[]}>}
+ * @type {(sql: string, database?: string) => Promise<{rows: Record<string, ?string>[], count: number, notices: string[]}>}
  */
-export async function query(sql) {
-  const { error, results, notices } = await post('sql', { database: 'capstan', sql });
+export async function query(sql, database = 'capstan') {
+  const { error, results, notices } = await post('sql', { database, sql });
   if (error) throw new Error(error);
   const { columns, rows, count } = results.at(-1);
   return { rows: rows.map(row => Object.fromEntries(columns.map((name, i) => [name, row[i]]))), count, notices };

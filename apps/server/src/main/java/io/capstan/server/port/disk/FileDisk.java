@@ -269,6 +269,17 @@ public final class FileDisk implements Disk, AutoCloseable {
         Invariant.check(PLAIN_NAME.matcher(file).matches(), "%s is not a plain file name", file);
     }
 
+    /// After a crash the file has its old content, or all of the new.
+    public static void replaceDurably(Path file, byte[] content) throws IOException {
+        Path draft = file.resolveSibling(file.getFileName() + ".new");
+        Files.write(draft, content);
+        try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        syncFolder(file.resolveSibling("."));
+    }
+
     /// Makes the file names in a folder durable.
     public static void syncFolder(Path folder) throws IOException {
         try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {

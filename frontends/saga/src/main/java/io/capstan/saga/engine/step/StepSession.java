@@ -70,16 +70,20 @@ final class StepSession implements AutoCloseable {
         session.sync();
     }
 
-    /// Preparing checks no grants. `EXPLAIN` does, and runs nothing; any other error that it finds
-    /// may come from the missing values.
+    /// Preparing checks neither grants nor what a step may write. `EXPLAIN` does, and runs nothing;
+    /// any other error that it finds may come from the missing values.
     void check(SqlStatement statement) {
         List<Integer> types =
                 prepare(statement).parameterTypes().stream().map(SqlType::oid).toList();
+        command("BEGIN");
+        var _ = inStore(session::storeTransaction);
         try {
             run(session.parse("EXPLAIN " + statement.text()).getFirst().prepare(types));
         } catch (SqlException failure) {
-            if (failure.state() == SqlState.INSUFFICIENT_PRIVILEGE) throw failure;
-            session.fail();
+            if (failure.state() == SqlState.INSUFFICIENT_PRIVILEGE
+                    || failure.state() == SqlState.FEATURE_NOT_SUPPORTED) throw failure;
+        } finally {
+            rollBack("ROLLBACK");
         }
     }
 

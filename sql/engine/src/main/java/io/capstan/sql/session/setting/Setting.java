@@ -66,6 +66,11 @@ public enum Setting implements SettingDefinition {
             "64MB",
             SettingType.MEMORY,
             "The most memory that a statement may hold in rows."),
+    WAIT_FOR_ABSENT_NODES(
+            "capstan.wait_for_absent_nodes",
+            "on",
+            BOOLEAN,
+            "Whether discarding data of an available table waits for all nodes."),
     CHECK_FUNCTION_BODIES(
             "check_function_bodies", "on", BOOLEAN, "Whether CREATE FUNCTION checks the body."),
     CLIENT_ENCODING("client_encoding", "UTF8", SettingType.ENCODING, "The client's character set."),

@@ -8,6 +8,7 @@ import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellIndex;
 import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.cell.Intent;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.cell.RowEdit;
 import io.capstan.sql.layout.StorageKeys;
@@ -46,10 +47,8 @@ final class AvailableRows implements RowStore {
     private final Map<Bytes, RowEdit> locked = new LinkedHashMap<>();
     private final LinkedHashMap<Bytes, RowEdit> recent = new LinkedHashMap<>();
     private long recentBytes;
-    final Map<Bytes, List<RowEdit.CellName>> insisted = new LinkedHashMap<>();
+    final Map<Bytes, List<Intent>> intents = new LinkedHashMap<>();
     long lockedBytes;
-    boolean isUpserted;
-    List<Integer> updatedOnConflict = List.of();
 
     /// That of its own statement, also if a cursor is fetched later.
     private final ReadLevel level;
@@ -101,7 +100,7 @@ final class AvailableRows implements RowStore {
     }
 
     private RowEdit remember(Bytes key, Cells cells) {
-        var row = new RowEdit(key, cells, null, format.row(cells), List.of(), List.of());
+        var row = new RowEdit(key, cells, null, format.row(cells), List.of());
         RowEdit earlier = recent.putLast(key, row);
         recentBytes += HeldRows.sizeOf(row) - (earlier == null ? 0 : HeldRows.sizeOf(earlier));
         while (recentBytes > MAX_RECENT_BYTES && recent.size() > MAX_ENTRIES)
@@ -219,9 +218,8 @@ final class AvailableRows implements RowStore {
                             format,
                             row.with(
                                     values.get(row.key()),
-                                    updatedOnConflict,
                                     Objects.requireNonNullElse(
-                                            insisted.remove(row.key()), List.of())));
+                                            intents.remove(row.key()), List.of())));
             if (locked.remove(row.key()) != null) lockedBytes -= HeldRows.sizeOf(row);
         }
     }

@@ -1,14 +1,16 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.sql.cell.CellWriter;
+import io.capstan.sql.cell.Intent;
 import io.capstan.sql.cell.RowCells;
-import io.capstan.sql.cell.RowEdit;
-import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.UpdateRule;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
@@ -19,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction's use of available tables. All its writes there take effect or none, but not at
@@ -37,17 +39,25 @@ public final class AvailableWrites {
     private final Map<Integer, AvailableRows> inStatement = new TreeMap<>();
 
     private @Nullable List<KvCells.RowWrite> writes;
+    private final OidSet readOids = new OidSet();
     private boolean hasEndedStore;
+    final StoppedTables stopped;
 
     AvailableWrites(SqlTransaction transaction, Isolation isolation) {
         this.transaction = transaction;
         this.isolation = isolation;
         database = transaction.database();
         store = database.store().cells(database.keyspace(), database.waitLimit());
+        stopped = new StoppedTables(transaction);
+        if (transaction.isSagaStep()) store.useOverlappingQuorums();
     }
 
     HeldRows held() {
         return held;
+    }
+
+    boolean hasRead(TableDefinition table) {
+        return readOids.contains(table.oid());
     }
 
     long heapBytes() {
@@ -66,6 +76,8 @@ public final class AvailableWrites {
     }
 
     AvailableRows rows(TableDefinition table) {
+        if (transaction.schema().isChanging()) stopped.stopIfFilling(table);
+        readOids.add(table.oid());
         AvailableRows rows = inStatement.get(table.oid());
         if (rows == null || !rows.format().table().equals(table)) {
             rows = new AvailableRows(this, table, transaction.level());
@@ -74,30 +86,30 @@ public final class AvailableWrites {
         return rows;
     }
 
-    /// The next write of this row includes these cells, also if their values stay.
-    public void insistOn(TableDefinition table, Bytes key, List<RowEdit.CellName> cells) {
-        AvailableRows rows = rows(table);
-        rows.insisted.put(
-                key,
-                rows.isUpserted
-                        ? Stream.concat(cells.stream(), Stream.of(RowEdit.CellName.ROW)).toList()
-                        : cells);
-    }
-
-    /// Of two concurrent upserts each may insert the row. Both count in the counters at these
-    /// positions.
-    public void updateOnConflict(TableDefinition table, List<Integer> positions) {
-        rows(table).isUpserted = true;
-        rows(table).updatedOnConflict =
-                positions.stream().map(position -> table.columns().get(position).number()).toList();
+    /// Says what the next write of this row means.
+    public void announce(TableDefinition table, Bytes key, List<Intent> intents) {
+        rows(table).intents.put(key, intents);
     }
 
     List<Cells> getAll(TableDefinition table, List<Bytes> keys, ReadLevel level) {
-        return read(() -> store.getAll(table.storage().keyspace().name(), keys, level));
+        String keyspace = table.storage().keyspace().name();
+        return read(() -> {
+            if (followsOtherCommits())
+                store.completeCommits(keyspace, new TreeSet<>(keys)::contains);
+            return store.getAll(keyspace, keys, level);
+        });
     }
 
     KvPage scan(KvScan scan, ReadLevel level) {
-        return read(() -> store.scan(scan, level));
+        return read(() -> {
+            if (followsOtherCommits()) store.completeCommits(scan.keyspace(), _ -> true);
+            return store.scan(scan, level);
+        });
+    }
+
+    /// Those of the earlier holders of its locks, or of its saga's earlier steps.
+    private boolean followsOtherCommits() {
+        return transaction.dependencies.holdsRowLocks() || transaction.isSagaStep();
     }
 
     /// A read conflicts only if its keyspace is gone. Then the statement can start again with the
@@ -114,12 +126,8 @@ public final class AvailableWrites {
 
     void requireWritable(TableDefinition table) {
         transaction.quorumWrites().requireNoneHeld();
-        if (isolation != Isolation.READ_COMMITTED && transaction.isInBlock())
-            throw SqlException.unsupported(
-                            "writing non-transactional table \""
-                                    + table.name()
-                                    + "\" in a block above READ COMMITTED")
-                    .withDetail("Its writes have no single order, so they cannot be isolated.");
+        if (isolation != Isolation.READ_COMMITTED && !transaction.isSagaStep())
+            throw QuorumWrites.refusalOfIsolation(table);
         database.store()
                 .replicas()
                 .dependOnToken(table.storage().keyspace().name(), transaction.level());
@@ -130,7 +138,7 @@ public final class AvailableWrites {
         if (!hasEndedStore) endStore.run();
         hasEndedStore = true;
         if (writes == null) writes = cellsFor(database.recentCatalog());
-        if (!writes.isEmpty()) store.write(writes);
+        if (!writes.isEmpty()) store.write(writes, database.reads());
     }
 
     /// Makes the rows a part of the store's commit.
@@ -143,7 +151,7 @@ public final class AvailableWrites {
         List<KvCells.RowWrite> rows =
                 cellsFor(changesSchema ? transaction.catalog() : expectDefinitions(others));
         if (rows.isEmpty()) commitStore.run();
-        else store.writeWith(rows, others, commitStore);
+        else store.writeWith(rows, database.reads(), others, commitStore);
     }
 
     private SqlCatalog expectDefinitions(KvTransaction others) {
@@ -164,7 +172,7 @@ public final class AvailableWrites {
     private List<KvCells.RowWrite> cellsFor(SqlCatalog newest) {
         long unixNanos = database.unixMicros() * 1_000;
         Map<Integer, RowCells> committing = new TreeMap<>();
-        int writer = store.randomInt();
+        int random = store.randomInt();
         List<KvCells.RowWrite> cells = new ArrayList<>();
         for (HeldRows.HeldRow row : held.all()) {
             TableDefinition table = row.format().table();
@@ -173,10 +181,18 @@ public final class AvailableWrites {
             committing
                     .computeIfAbsent(
                             table.oid(), _ -> now.equals(table) ? row.format() : new RowCells(now))
-                    .write(row.edit(), unixNanos, writer)
+                    .write(
+                            row.edit(),
+                            new CellWriter(unixNanos, random, hasSlots(now) ? store.slots() : null))
                     .ifPresent(cells::add);
         }
         return cells;
+    }
+
+    /// The option proves the cluster's version to a node that has not read that yet.
+    private boolean hasSlots(TableDefinition table) {
+        return database.store().isKnownToAllow(Feature.CONCURRENT_VALUES)
+                || UpdateRule.of(table) != UpdateRule.EARLIER;
     }
 
     /// Whether the transaction itself has dropped, truncated or rewritten the table since.

@@ -30,15 +30,14 @@ public final class QuorumWrites {
     }
 
     void write(HeldWrite row, boolean inBlock) {
+        // Compare-and-set protects a statement that is a transaction by itself.
+        if (isolation != Isolation.READ_COMMITTED && (inBlock || !row.keyspace().conditional()))
+            throw refusalOfIsolation(row.table());
         if (!inBlock) {
             row.send(transaction.database().store());
             return;
         }
-        if (isolation != Isolation.READ_COMMITTED)
-            throw SqlException.unsupported(
-                    "writing non-transactional table \""
-                            + row.table().name()
-                            + "\" in a block above READ COMMITTED");
+
         HeldWrite earlier = held == null ? row : held;
         if (hasOtherWrites
                 || transaction.writesOrLocks()
@@ -46,6 +45,15 @@ public final class QuorumWrites {
                 || !earlier.keyspace().equals(row.keyspace())
                 || !earlier.key().equals(row.key())) throw HeldWrite.refusalOfMore(row.table());
         held = new HeldWrite(earlier.table(), row.key(), earlier.stored(), row.value());
+    }
+
+    static SqlException refusalOfIsolation(TableDefinition table) {
+        return SqlException.unsupported(
+                        "writing non-transactional table \""
+                                + table.name()
+                                + "\" above READ COMMITTED")
+                .withDetail("Its writes have no single order, so they cannot be isolated.")
+                .withHint("Write it after BEGIN ISOLATION LEVEL READ COMMITTED.");
     }
 
     /// The commit will include something besides rows of SQL's tables.

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// Gives each read of a transaction its consistency level, and each query its [ReadRoute].
 ///
 /// Invariants, for tables with transactions
-/// 1. Only a query of a transaction that has neither written nor locked reads below `linearizable`,
-///    and never under SERIALIZABLE.
+/// 1. Only a query, or a write to available tables, reads below `linearizable`: before its
+///    transaction writes or locks other rows, and never under SERIALIZABLE.
 /// 2. Under REPEATABLE READ only the first query can do without a snapshot. Then all do, and none
 ///    can write.
 public final class ReadLevels {
@@ -49,6 +50,7 @@ public final class ReadLevels {
     private @Nullable ReplicaAttempt attempt;
     private boolean hasPastSnapshot;
     private boolean staysAtReplicas;
+    private boolean isRouteOfWrite;
 
     ReadLevels(
             SqlTransaction transaction,
@@ -136,6 +138,7 @@ public final class ReadLevels {
         route = ReadRoute.LEADERS;
         attempt = null;
         weakTables = List.of();
+        isRouteOfWrite = false;
     }
 
     boolean canSuspend() {
@@ -149,7 +152,33 @@ public final class ReadLevels {
         LevelChoice chosen = chosen();
         boolean hasWeak = tables.isEmpty() && chosen != null && !chosen.equals(STRONGEST);
         for (TableDefinition table : tables) hasWeak |= isWeak(table);
-        if (!hasWeak || staysAtReplicas || !mayBeWeak()) return;
+        if (hasWeak && !staysAtReplicas && mayBeWeak()) takeRoute(tables, isPlain);
+    }
+
+    /// For a statement that writes only available tables. Its triggers or routines `mayReadOthers`
+    /// than it names.
+    public void chooseRouteOfWrite(List<TableDefinition> tables, BooleanSupplier mayReadOthers) {
+        boolean hasWeak = database.isCutOff() && mayReadOthers.getAsBoolean();
+        for (TableDefinition table : tables) hasWeak |= isWeak(table);
+        isRouteOfWrite = hasWeak && isolation == Isolation.READ_COMMITTED && mayBeWeak();
+        if (isRouteOfWrite) takeRoute(tables, false);
+    }
+
+    /// A commit may be a part of its statement, and no other route may repeat it.
+    void beginCommit() {
+        route = ReadRoute.LEADERS;
+    }
+
+    /// Deferred triggers read at the leaders.
+    public void finishWrite() {
+        if (!isRouteOfWrite) return;
+        if (attempt != null) attempt.finish();
+        attempt = null;
+        route = ReadRoute.LEADERS;
+    }
+
+    private void takeRoute(List<TableDefinition> tables, boolean isPlain) {
+        LevelChoice chosen = chosen();
         database.waitLimit().requireThread();
         weakTables = tables.stream().filter(this::isWeak).toList();
         boolean mayAvoidLeaders =
@@ -222,6 +251,7 @@ public final class ReadLevels {
     }
 
     private boolean lacksLeader() {
+        if (isRouteOfWrite && weakTables.isEmpty()) return true;
         return weakTables.stream()
                 .anyMatch(table ->
                         (!table.storage().isRegional() && database.isCutOff())
@@ -266,7 +296,9 @@ public final class ReadLevels {
     boolean readsAtReplicas(TableDefinition table) {
         return attempt != null
                 && hasSnapshots(table)
-                && (chosen() != null || weakTables.contains(table));
+                && (isRouteOfWrite
+                        ? isWeak(table)
+                        : chosen() != null || weakTables.contains(table));
     }
 
     public void finishAtReplicas() {
@@ -302,7 +334,7 @@ public final class ReadLevels {
                                 1000 * Math.max(0, database.unixMicros() - startMicros)));
     }
 
-    /// Also a write to a table without transactions reads the others only at their leaders.
+    /// Also a write to a table of whole rows reads the others only at their leaders.
     public void beginWrite(List<TableDefinition> tables, boolean callsRoutines) {
         if (attempt != null
                 && (callsRoutines || tables.stream().anyMatch(ReadLevels::hasSnapshots)))

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The values of [LocalSequences] that this node has reserved for all its sessions. They are only
-/// in memory, so no restart repeats one.
+/// in memory, so no restart repeats one. A node that cannot reserve more takes its [SpareValues].
 ///
 /// A reservation leaves a random **epoch** in the counter's row, or keeps the one that is there.
 /// Every other write of the row removes it. So a node that finds another epoch knows that `setval`
@@ -50,13 +50,18 @@ public final class SequenceBlocks {
         }
     }
 
+    /// The low count of a stock of spares, which the node replaces as soon as it can.
+    private static final long ALWAYS_LOW = Long.MAX_VALUE;
+
+    private final SpareValues spares;
     private final Mutex mutex;
     private final LongSupplier random;
     private final Map<Counter, Stock> stocks = new LinkedHashMap<>();
     private final Map<String, LocalSequences> chosen = new TreeMap<>();
     private volatile boolean isAllowed;
 
-    public SequenceBlocks(Mutex mutex, LongSupplier random) {
+    public SequenceBlocks(Mutex mutex, LongSupplier random, SpareValues.File spareValues) {
+        spares = new SpareValues(spareValues);
         this.mutex = mutex;
         this.random = random;
     }
@@ -97,8 +102,29 @@ public final class SequenceBlocks {
         while (true) {
             OptionalLong value = mutex.exclusively(() -> take(counter));
             if (value.isPresent()) return value.getAsLong();
-            reserve(database, sequence);
+            if (database.isCutOff() && takesSpares(database, sequence)) continue;
+            try {
+                reserve(database, sequence);
+            } catch (KvException failure) {
+                if (failure.kind() != KvException.Kind.UNAVAILABLE
+                        || !takesSpares(database, sequence)) throw failure;
+            }
         }
+    }
+
+    private boolean takesSpares(Database database, SequenceDefinition sequence) {
+        long version = database.cachedCatalog().version();
+        long epoch = SequenceCounter.epoch(read(database, sequence, Consistency.EVENTUAL));
+        // Each session that has waited would take another half.
+        if (mutex.exclusively(
+                () ->
+                        Optional.ofNullable(stocks.get(new Counter(database, sequence)))
+                                .filter(stock -> stock.count() > 0)
+                                .isPresent())) return true;
+        Optional<Block> taken = spares.take(database, sequence, epoch);
+        taken.ifPresent(block ->
+                add(database, new Stock(epoch, version, ALWAYS_LOW, new ArrayDeque<>()), block));
+        return taken.isPresent();
     }
 
     private Optional<Stock> stock(Counter counter) {
@@ -209,15 +235,21 @@ public final class SequenceBlocks {
                         });
         SequenceCounter old = SequenceCounter.decode(sequence, before);
         Block block = Sequences.blockAfter(sequence, old, size(sequence, old, span));
-        var stock =
-                new Stock(
-                        epochAfter(before, fresh),
-                        local.catalogVersion(),
-                        block.count() / 2,
-                        new ArrayDeque<>());
+        long epoch = epochAfter(before, fresh);
+        boolean hasSpares =
+                stock(new Counter(database, sequence))
+                        .filter(its -> its.epoch() == epoch && its.lowCount() != ALWAYS_LOW)
+                        .isPresent();
+        add(
+                database,
+                new Stock(epoch, local.catalogVersion(), block.count() / 2, new ArrayDeque<>()),
+                hasSpares ? block : spares.setAside(database, epoch, block));
+    }
+
+    private void add(Database database, Stock stock, Block block) {
         var _ =
                 mutex.exclusively(() -> {
-                    Stock earlier = stocks.put(new Counter(database, sequence), stock);
+                    Stock earlier = stocks.put(new Counter(database, block.sequence()), stock);
                     if (earlier != null && earlier.epoch() == stock.epoch())
                         stock.blocks().addAll(earlier.blocks());
                     return stock.blocks().add(block);

@@ -34,7 +34,12 @@ public final class Sequences {
         }
 
         Block rest() {
-            return new Block(sequence, first + sequence.options().increment(), count - 1);
+            return withoutFirst(1);
+        }
+
+        Block withoutFirst(long values) {
+            return new Block(
+                    sequence, first + values * sequence.options().increment(), count - values);
         }
     }
 

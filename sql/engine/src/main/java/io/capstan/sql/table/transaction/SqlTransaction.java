@@ -52,6 +52,7 @@ public final class SqlTransaction {
     private boolean inBlock;
     private boolean readsThePast;
     private boolean isDump;
+    private boolean isSagaStep;
     private @Nullable AccessList pastDatabaseAccess;
 
     public SqlTransaction(
@@ -140,6 +141,17 @@ public final class SqlTransaction {
         isDump = true;
     }
 
+    /// A step is SERIALIZABLE for the sake of its saga's rows, and may still write available
+    /// tables. Call it before the first statement.
+    public void beSagaStep() {
+        isSagaStep = true;
+        quorumWrites.noteOtherWrites();
+    }
+
+    public boolean isSagaStep() {
+        return isSagaStep;
+    }
+
     private static SqlTransaction reading(
             Database database, TableLocks tableLocks, Consumer<KvTransaction> choice) {
         var past = new SqlTransaction(database, tableLocks, Isolation.SNAPSHOT, true, null);
@@ -211,6 +223,10 @@ public final class SqlTransaction {
 
     public AvailableWrites availableWrites() {
         return pending.availableWrites();
+    }
+
+    public StoppedTables stoppedTables() {
+        return availableWrites().stopped;
     }
 
     public TransactionChunks chunks() {
@@ -443,6 +459,7 @@ public final class SqlTransaction {
 
     /// After a failure, the caller rolls back.
     public void commit(Supplier<Optional<CommitProtocol>> protocol) {
+        levels.beginCommit();
         pending.commit(protocol);
     }
 

@@ -91,12 +91,25 @@ public final class TableSwitch {
             return true;
         }
         // Not earlier, because the lock would end with any leader during the copy.
-        Bytes guard = StorageKeys.conversion(keyspace);
-        transaction.store().lock(database.keyspace(), guard, KvTransaction.LockMode.EXCLUSIVE);
-        transaction.store().delete(database.keyspace(), guard);
+        holdGuard();
         if (reaches(Stage.COPYING) && stopsBatches() && reaches(Stage.NO_WRITES)) return true;
         resume();
         return false;
+    }
+
+    private void holdGuard() {
+        Bytes guard = StorageKeys.conversion(keyspace);
+        transaction.store().lock(database.keyspace(), guard, KvTransaction.LockMode.EXCLUSIVE);
+        transaction.store().delete(database.keyspace(), guard);
+    }
+
+    /// For a transaction that has run further statements since [#stopWriters]. A savepoint may have
+    /// undone its write of the guard.
+    void closeForCommit() {
+        holdGuard();
+        stepMillis = LONGEST_STEP_MILLIS;
+        if (!stopReaders()) throw interrupted();
+        endWithCommit();
     }
 
     /// Lets users go on for a while. With transactions, only a new attempt of the statement does

@@ -79,6 +79,10 @@ public final class TransactionCatalog {
         return schemaChange != null;
     }
 
+    SchemaChange change() {
+        return Objects.requireNonNull(schemaChange);
+    }
+
     boolean loadsInStatement() {
         return loadsInStatement;
     }
@@ -100,7 +104,7 @@ public final class TransactionCatalog {
                 && table.storage().keyspace().transactional();
     }
 
-    boolean hasUsed(TableDefinition table) {
+    public boolean hasUsed(TableDefinition table) {
         return usedTableOids.contains(table.oid());
     }
 

@@ -117,6 +117,7 @@ final class UncommittedWrites {
             database.temporary().commit(schema.committed());
             return;
         }
+        if (available != null) available.stopped.beforeCommit();
         commitWithAvailableRows(schema::commit);
     }
 
@@ -145,6 +146,7 @@ final class UncommittedWrites {
         database.temporary().rollback();
         tableLocks.shared.ended(store);
         store.rollback();
+        if (available != null) available.stopped.rollback();
         schema.rolledBack();
     }
 }

@@ -1,0 +1,54 @@
+package io.capstan.sql.cell;
+
+import io.capstan.sql.schema.MergedColumns;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.UpdateRule;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// The lines of an available table's guarantee card that depend on its definition in SQL.
+public final class MergeCard {
+    private MergeCard() {}
+
+    /// Each begins with a line break. Other tables have none.
+    public static String linesOf(TableDefinition table) {
+        if (!table.hasCells() || table.primaryKey().isEmpty()) return "";
+        return "\n  updates     "
+                + updates(UpdateRule.of(table))
+                + "\n  except      "
+                + String.join("; ", exceptions(table))
+                + "\n  conflicts   capstan_conflicts() lists the lost values, from cluster version 15";
+    }
+
+    private static String updates(UpdateRule rule) {
+        return switch (rule) {
+            case ASSIGNED ->
+                    "two concurrent statements that assign constants to a row end as if one had run after the other";
+            case CHANGED ->
+                    "an UPDATE writes only the values that differ from the row that it has read, so two can leave a row that neither wrote";
+            case EARLIER ->
+                    "as in release 0.4, an UPDATE of most columns writes only the values that differ from the row that it has read, so two can leave a row that neither wrote; SET (updates = 'assigned') ends that";
+        };
+    }
+
+    private static List<String> exceptions(TableDefinition table) {
+        List<String> all = new ArrayList<>();
+        all.add("statements that both find no row both insert, with the values of their INSERT");
+        all.add(
+                "a value that is computed from the row can lose an update, unless it is a counter or set");
+        MergedColumns merged = MergedColumns.of(table);
+        if (!merged.sets().isEmpty()) all.add("a set gets the members of both writes");
+        if (!merged.counters().isEmpty() && UpdateRule.of(table) != UpdateRule.ASSIGNED)
+            all.add("assigning a counter adds the difference, so two resets both subtract");
+        for (BitSet tied : TiedColumns.of(table))
+            all.add(
+                    tied.stream()
+                            .mapToObj(number -> table.column(number).name())
+                            .collect(
+                                    Collectors.joining(
+                                            ", ", "a write of one of (", ") writes all of them")));
+        return all;
+    }
+}

@@ -1,0 +1,41 @@
+package io.capstan.sql.cell;
+
+import io.capstan.sql.schema.CheckConstraint;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The columns that a CHECK or a generated column ties together. A write of one writes all, so the
+/// merged row keeps the constraint.
+final class TiedColumns {
+    private TiedColumns() {}
+
+    /// Groups of the numbers of columns beside the key. No column is in two.
+    static List<BitSet> of(TableDefinition table) {
+        List<BitSet> groups = new ArrayList<>();
+        for (CheckConstraint check : table.checks())
+            join(groups, table, check.condition().columns().stream());
+        for (TableColumn column : table.columns())
+            if (column.defaultValue() instanceof ColumnDefault.Generated generated)
+                join(
+                        groups,
+                        table,
+                        Stream.concat(
+                                Stream.of(column.number()),
+                                generated.expression().columns().stream()));
+        return groups;
+    }
+
+    private static void join(List<BitSet> groups, TableDefinition table, Stream<Integer> columns) {
+        var joined = new BitSet();
+        columns.forEach(joined::set);
+        table.primaryKey().orElseThrow().columns().forEach(joined::clear);
+        for (BitSet group : groups) if (group.intersects(joined)) joined.or(group);
+        groups.removeIf(joined::intersects);
+        if (joined.cardinality() > 1) groups.add(joined);
+    }
+}

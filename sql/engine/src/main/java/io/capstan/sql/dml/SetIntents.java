@@ -1,0 +1,118 @@
+package io.capstan.sql.dml;
+
+import io.capstan.sql.binder.Assignments;
+import io.capstan.sql.cell.Intent;
+import io.capstan.sql.cell.RowCells;
+import io.capstan.sql.execution.Compute;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.schema.MergedColumns;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.UpdateRule;
+import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.table.write.WriteContext;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The [Intent]s of a SET on a table that merges by column.
+final class SetIntents {
+    /// The statement that has the clause.
+    enum Use {
+        UPDATE,
+        ON_CONFLICT,
+        MERGE
+    }
+
+    private final TableDefinition table;
+    private final List<Intent> ofUpdate = new ArrayList<>();
+    private final List<Intent> ofInsert = new ArrayList<>();
+    private final List<TableColumn> sets = new ArrayList<>();
+
+    SetIntents(TableDefinition table, Assignments assignments, Use use) {
+        this.table = table;
+        MergedColumns merged = MergedColumns.of(table);
+        UpdateRule rule = UpdateRule.of(table);
+        List<TableColumn> assigned =
+                assignments.columns().stream().map(table.columns()::get).toList();
+        // An upsert means all its values, as its insert would.
+        boolean onlyChanges =
+                use == Use.UPDATE
+                        && rule.writesOnlyChanges(
+                                countAssignable(assigned), countAssignable(table.columns()));
+        if (use == Use.ON_CONFLICT) ofUpdate.add(Intent.ofRow(Intent.Kind.KEEPS_ROW));
+        for (int i = 0; i < assigned.size(); i++) {
+            int number = assigned.get(i).number();
+            if (!isAssignable(assigned.get(i))) continue;
+            if (merged.sets().contains(number)) sets.add(assigned.get(i));
+            if (readsItsColumn(assignments, i)) {
+                ofInsert.add(Intent.of(Intent.Kind.COMPUTES_IF_PRESENT, number));
+                continue;
+            }
+            boolean takesDifference =
+                    onlyChanges || (merged.contains(number) && rule != UpdateRule.ASSIGNED);
+            ofUpdate.add(
+                    Intent.of(
+                            takesDifference ? Intent.Kind.ASSIGNS_IF_CHANGED : Intent.Kind.ASSIGNS,
+                            number));
+            ofInsert.add(Intent.of(Intent.Kind.ASSIGNS, number));
+        }
+    }
+
+    private int countAssignable(List<TableColumn> columns) {
+        return (int) columns.stream().filter(this::isAssignable).count();
+    }
+
+    private boolean isAssignable(TableColumn column) {
+        return !table.primaryKey().orElseThrow().columns().contains(column.number())
+                && !TargetColumns.isGeneratedAlways(column);
+    }
+
+    private static boolean readsItsColumn(Assignments assignments, int assignment) {
+        BitSet read = Expressions.slots(assignments.values().get(assignment));
+        for (Compute.Output subquery : assignments.subqueries())
+            if (read.get(subquery.slot())) subquery.value().addSlotsTo(read);
+        return read.get(assignments.slots().get(assignments.columns().get(assignment)));
+    }
+
+    /// Takes the new row before its sets are sorted.
+    List<Intent> ofUpdate(@Nullable Object[] row) {
+        if (sets.isEmpty()) return ofUpdate;
+        List<Intent> all = new ArrayList<>(ofUpdate);
+        for (TableColumn set : sets)
+            all.addAll(RowCells.repeatedMembers(set, row[table.position(set.number())]));
+        return all;
+    }
+
+    List<Intent> ofInsert() {
+        return ofInsert;
+    }
+
+    /// For an insert that would have had `ofUpdates` if it had found its row. None for a table of
+    /// another kind.
+    static List<Intent> ofConditionalInsert(Destination destination, List<Intent> ofUpdates) {
+        WritableTable table = destination.table();
+        if (table == null || !table.definition().hasCells()) return List.of();
+        return Stream.concat(
+                        Stream.of(Intent.ofRow(Intent.Kind.INSERTS_IF_ABSENT)), ofUpdates.stream())
+                .distinct()
+                .toList();
+    }
+
+    /// Gives the intents to the next write of this row.
+    static void announce(
+            Destination destination,
+            @Nullable Object[] row,
+            List<Intent> intents,
+            Execution execution) {
+        WritableTable table = destination.table();
+        if (table == null || intents.isEmpty()) return;
+        ((WriteContext) execution.context())
+                .transaction()
+                .availableWrites()
+                .announce(table.definition(), table.stored().keyOf(row), intents);
+    }
+}

@@ -1,0 +1,125 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Schema changes that read, rewrite or discard the rows of an available table.
+@Tag("slow")
+class AvailableMigrationsTest extends AvailableCases {
+    @Test
+    void ordinaryMigrationsKeepRowsIndexesAndCounters() {
+        create(
+                "a int, at timestamp, n int",
+                ", counters = n",
+                "create index on t (a)",
+                "insert into t values (1, null, '2020-01-01', 5)");
+        assertFails("23502", "alter table t alter a set not null");
+        run(here, "begin", "update t set a = 2", "alter table t alter a set not null", "commit");
+        assertFails("23514", "alter table t add check (a > 2)");
+        run(
+                here,
+                "alter table t add check (a > 1), alter at type timestamptz",
+                "alter table t add u uuid default gen_random_uuid()",
+                "alter table t add twice int generated always as (2 * a) stored");
+        run(there, "select a from t");
+        apart("update t set n = n + 1", "update t set n = n + 1");
+        assertEverywhere(
+                "select at::text, n, length(u::text), twice from t where a = 2",
+                "2020-01-01 00:00:00+00|7|36|4");
+    }
+
+    @Test
+    void aMigrationWaitsForTheWritesOfANodeThatIsCutOff() {
+        create("balance int", "", "insert into t values (1, 10)");
+        cut();
+        run(here, "update t set balance = 99", "insert into t values (2, 20)");
+        world.scheduler().at(world.now() + 10 * SECOND_NANOS, world.network()::heal);
+        run(
+                there,
+                "begin",
+                "alter table t add cents bigint",
+                "update t set cents = balance * 100",
+                "alter table t drop balance",
+                "commit");
+        assertEverywhere("select * from t order by id", "1|9900 2|2000");
+    }
+
+    @Test
+    void rowsThatAnEarlierReadCouldNotSeeAreNotDiscarded() {
+        create("a int", "");
+        cut();
+        run(here, "insert into t values (1, 0)");
+        run(there, "begin", "create table archive as table t");
+        world.scheduler().at(world.now() + 10 * SECOND_NANOS, world.network()::heal);
+        assertThatThrownBy(() -> run(there, "truncate t")).hasMessageContaining("missed writes");
+    }
+
+    @Test
+    void anUpsertKeepsAColumnThatItsNodeDoesNotKnow() {
+        create("a int", "", "insert into t values (1, 0)");
+        cut();
+        run(there, "alter table t add c int default 0", "update t set c = 5");
+        pass(1);
+        run(here, "insert into t values (1, 9) on conflict (id) do update set a = excluded.a");
+        heal();
+        assertEverywhere("table t", "1|9|5");
+    }
+
+    @Test
+    void discardingDataWaitsUnlessTheSessionGoesAhead() {
+        create("a int", "", "insert into t values (1, 0)");
+        cut();
+        run(there, "set statement_timeout = '5s'");
+        for (String sql : List.of("truncate t", "alter table t drop a")) {
+            assertThatThrownBy(() -> run(there, "reset capstan.wait_for_absent_nodes", sql))
+                    .hasMessageContaining("timeout");
+            run(
+                    there,
+                    "insert into t values (2) on conflict do nothing",
+                    "set capstan.wait_for_absent_nodes = off",
+                    sql);
+        }
+        heal();
+        assertEverywhere("table t", "2");
+    }
+
+    @Test
+    void aWriteForTheOldDefinitionCannotCommit() {
+        create("a int", "");
+        run(here, "begin", "insert into t values (1, null)");
+        run(there, "alter table t alter a set not null");
+        assertFails("40001", "commit");
+        assertEverywhere("select count(*) from t", "0");
+    }
+
+    @Test
+    void aCopyDoesNotReplaceAWriteThatItsTransactionHasMissed() {
+        create("a int, b int", "", "insert into t values (1, null, 0)");
+        run(here, "begin", "update t set a = 1");
+        run(there, "update t set b = 2");
+        assertFails("40001", "alter table t alter a set not null");
+        assertEverywhere("table t", "1|null|2");
+    }
+
+    @Test
+    void writersGoOnAfterAChangeThatKeepsTheKeyspace() {
+        create("a int", "", "insert into t values (1, 0)");
+        run(here, "begin", "truncate t", "rollback");
+        run(there, "update t set a = a + 1");
+        run(
+                here,
+                "begin",
+                "savepoint s",
+                "truncate t",
+                "rollback to s",
+                "alter table t add b int",
+                "update t set b = a",
+                "commit");
+        pass(1);
+        assertThat(rows(there, "update t set a = a + 1 returning *")).isEqualTo("1|2|1");
+    }
+}

@@ -1,0 +1,82 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.sqlsim.process.SimulatedSpareValues;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// What an application meets on a node that has been cut off for a while.
+@Tag("slow")
+class MinorityTest extends AvailableCases {
+    @Test
+    void whatNeedsAMajorityFailsAtOnce() {
+        create(
+                "a int",
+                "",
+                "create table stock (id serial primary key, pieces int)",
+                "insert into stock values (1, 5)");
+        cut();
+        pass(5);
+        for (String sql :
+                List.of(
+                        "table stock",
+                        "select * from stock where id = 1",
+                        "update stock set pieces = 4 where id = 1",
+                        "insert into stock values (2, 0)",
+                        "insert into stock (pieces) values (0)",
+                        "begin; insert into t values (1); delete from stock",
+                        "create table u (a int)")) {
+            long start = world.now();
+            assertFails("57P03", sql.split("; "));
+            assertThat(world.now() - start).as(sql).isLessThan(SECOND_NANOS / 2);
+        }
+        world.network().heal();
+        assertEverywhere("table stock", "1|5");
+    }
+
+    @Test
+    void aWriteReadsConsistentTablesAtTheirLevel() {
+        create(
+                "a int",
+                "",
+                "create table stock as select 1 as id",
+                "create table prices with (consistency = eventual) as select 7 as cents",
+                "create function price() returns trigger language plpgsql as 'begin new.a = (select cents from prices); if new.id = 9 then delete from stock; end if; return new; end'",
+                "create trigger priced before insert on t for each row execute function price()");
+        cut();
+        pass(5);
+        run(here, "insert into t values (2)");
+        assertFails("57P03", "insert into t select id from stock");
+        run(here, "set capstan.consistency = eventual", "insert into t select id from stock");
+        run(
+                here,
+                "begin",
+                "insert into t select id + 2 from stock",
+                "insert into t select id + 3 from stock",
+                "commit");
+        assertFails("57P03", "insert into t values (9)");
+        heal();
+        assertEverywhere("select * from t order by id", "1|7 2|7 3|7 4|7");
+    }
+
+    @Test
+    void generatedKeysOutlastRestartsAndStayUnique() {
+        var file = new SimulatedSpareValues();
+        here.process().useSpareValues(file);
+        create("ticket serial", "", "insert into t values (0)");
+        run(here, "insert into t values (1)");
+        cut();
+        pass(5);
+        for (int id = 2; id <= 4; id++) {
+            here.process().end();
+            here = connectAgain(1, id);
+            here.process().useSpareValues(file);
+            run(here, "insert into t values (" + id + ")");
+        }
+        run(there, "insert into t values (5)");
+        heal();
+        assertEverywhere("select count(distinct ticket) from t", "6");
+    }
+}
