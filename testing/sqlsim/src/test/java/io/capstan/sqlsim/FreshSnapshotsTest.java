@@ -113,7 +113,7 @@ class FreshSnapshotsTest extends SimulatedSqlCases {
     void aTimeoutWhileALeaderIsMissingPassesABlockWithHandlers() {
         run(app, "create table alone (id int primary key) with (replicas = 1, shards = 6)");
         world.node(3).switchOff();
-        pass(5);
+        pass(3);
         String block =
                 """
                 do $$begin perform from alone where id in (1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12);

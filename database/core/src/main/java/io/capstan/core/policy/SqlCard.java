@@ -132,6 +132,9 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
     private String readsLine(AccessMode usual) {
         return usual.describe()
                 + (usual.isSessionLevel() ? "; all connections of a node are one session" : "")
+                + (hasCells() && usual.level().equals(Consistency.READ_YOUR_WRITES)
+                        ? ", unless only absent nodes have its writes"
+                        : "")
                 + "; capstan.consistency chooses another level"
                 + policy().floor().map(least -> ", never below " + least).orElse("")
                 + (table.supports(Consistency.LINEARIZABLE) ? "" : ", but not linearizable")

@@ -4,7 +4,6 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
@@ -38,10 +37,9 @@ final class AbsentNodes {
         this.leaders = leaders;
     }
 
-    /// How long such a request waits for its refusal. One transaction at a time gets a last chance.
-    long waitNanos(RoutedRequest each, long nowNanos) {
-        if (!each.request.operation().isTransactional() || nowNanos < lastChanceEndNanos)
-            return PAUSE_NANOS;
+    /// How long such a request waits for its refusal. One at a time gets a last chance.
+    long waitNanos(long nowNanos) {
+        if (nowNanos < lastChanceEndNanos) return PAUSE_NANOS;
         lastChanceEndNanos = nowNanos + LAST_CHANCE_NANOS;
         return LAST_CHANCE_NANOS;
     }
@@ -64,16 +62,14 @@ final class AbsentNodes {
                                 node -> node.equals(context.self()) || isAskedOrAbsent(each, node));
     }
 
-    /// Not the later steps of a commit, nor the node's own work.
+    /// The reads of a transaction, and the first step of its commit.
     private static boolean isAwaitedAtLeader(RoutedRequest each) {
         return switch (each.request.operation()) {
             case TransactionCommand.Commit _, TransactionCommand.Prepare _ ->
                     !each.mayHaveTakenEffect();
             case TransactionQuery.Read _ ->
                     each.request.level() instanceof Consistency.Linearizable;
-            case Query _ ->
-                    each.request.origin().isClient()
-                            && each.request.level() instanceof Consistency.Linearizable;
+
             default -> false;
         };
     }

@@ -339,7 +339,7 @@ public final class Router implements HostPart {
             return;
         }
         if (absent.holdMajority(each, shard)) {
-            checkAfter(now, each, absent.waitNanos(each, now.monotonicNanos()));
+            checkAfter(now, each, absent.waitNanos(now.monotonicNanos()));
             return;
         }
         NodeId node = selector.select(each, shard, now.monotonicNanos());

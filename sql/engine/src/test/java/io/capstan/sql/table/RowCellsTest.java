@@ -70,7 +70,7 @@ class RowCellsTest {
                             index(4, IndexDefinition.Kind.PLAIN, 8, 2)
                                     .with(IndexDefinition.State.FILLING));
     private final ColumnRowFormat format = new ColumnRowFormat(table);
-    private final RowCells cells = new RowCells(table);
+    private final RowCells cells = new RowCells(table.without(4));
     private final Slots slots =
             new Slots() {
                 private final Set<Long> tickets = new TreeSet<>();

@@ -429,7 +429,6 @@ abstract class SqlAccessCases {
             run(admin, "alter table drafts enable row level security");
             assertFails("42501", () -> run(editor, query));
         }
-        run(admin, "drop table drafts");
     }
 
     @Test
