@@ -1,7 +1,6 @@
 package com.example.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.net.URI;
@@ -29,7 +28,7 @@ record Traffic(Shop shop, URI probe, CartItem wanted) {
         List<Future<?>> judged = new ArrayList<>();
         try (ExecutorService pool = Executors.newFixedThreadPool(CONNECTIONS)) {
             for (int round = 0; round < length.dividedBy(INTERVAL); round++) {
-                pool.execute(() -> catchThrowable(() -> shop.buy(wanted)));
+                var _ = pool.submit(() -> shop.buy(wanted));
                 Instant arrival = Instant.now();
                 Future<?> cart = pool.submit(() -> fillCart(arrival));
                 if (round >= grace.dividedBy(INTERVAL)) judged.add(cart);
