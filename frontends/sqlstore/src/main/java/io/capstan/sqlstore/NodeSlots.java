@@ -2,7 +2,7 @@ package io.capstan.sqlstore;
 
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.core.Bytes;
-import io.capstan.sql.cell.Slots;
+import io.capstan.sql.store.Slots;
 
 /// The slots of this process. Many threads call it at once.
 final class NodeSlots implements Slots {

@@ -1,5 +1,6 @@
 package io.capstan.sql.cell;
 
+import io.capstan.sql.store.Slots;
 import org.jspecify.annotations.Nullable;
 
 /// The commit or load that turns rows into cells.

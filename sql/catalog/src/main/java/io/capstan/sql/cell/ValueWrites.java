@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyHash;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.cell.Cell;
+import io.capstan.sql.store.Slots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -3,7 +3,6 @@ package io.capstan.sql.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
 import io.capstan.kernel.cell.Cells;
-import io.capstan.sql.cell.Slots;
 import java.util.List;
 import java.util.function.Predicate;
 

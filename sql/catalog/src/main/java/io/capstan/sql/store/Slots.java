@@ -1,4 +1,4 @@
-package io.capstan.sql.cell;
+package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyHash;
