@@ -58,11 +58,12 @@ class ShopTest {
         }
     }
 
-    /// `-Dcut=PT5M` makes the cut longer.
+    /// The variable `SHOP_CUT=PT5M` makes the cut longer.
     @Test
     void theMinorityFillsCartsThroughASmallPoolWhilePurchasesFail(TestCluster cluster)
             throws Exception {
-        Duration half = Duration.parse(System.getProperty("cut", "PT30S")).dividedBy(2);
+        Duration half =
+                Duration.parse(System.getenv().getOrDefault("SHOP_CUT", "PT30S")).dividedBy(2);
         URI probe = cluster.console().resolve("/servingz");
         eu.offer("oar", 1);
         CartItem oar = eu.addToCart("eve", "oar");

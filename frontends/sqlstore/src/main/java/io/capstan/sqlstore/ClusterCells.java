@@ -8,8 +8,8 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableFence;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
@@ -101,22 +101,15 @@ final class ClusterCells implements KvCells {
         if (!needsOverlappingQuorums
                 || !CellBatches.isBesideRows(table)
                 || quorumsOverlap(table.policy())) return table;
-        int replicas = table.policy().replicas();
-        return table.withReplicas(
-                ReplicaCount.exactly(
-                        Math.max(
-                                ReplicaCount.MAJORITY.resolve(replicas),
-                                table.policy()
-                                        .quorum()
-                                        .orElseThrow()
-                                        .writeQuorum()
-                                        .resolve(replicas))));
+        int majority = ReplicaCount.MAJORITY.resolve(table.policy().replicas());
+        int writeQuorum = new QuorumSizes(table.policy()).writeQuorum(ReplicaCount.AS_TABLE);
+        return table.withReplicas(ReplicaCount.exactly(Math.max(majority, writeQuorum)));
     }
 
     private static boolean quorumsOverlap(TablePolicy policy) {
-        QuorumPolicy quorums = policy.quorum().orElseThrow();
-        return quorums.readQuorum().resolve(policy.replicas())
-                        + quorums.writeQuorum().resolve(policy.replicas())
+        var sizes = new QuorumSizes(policy);
+        return sizes.readQuorum(policy.consistency(), ReplicaCount.AS_TABLE)
+                        + sizes.writeQuorum(ReplicaCount.AS_TABLE)
                 > policy.replicas();
     }
 

@@ -70,25 +70,29 @@ record LevelReads(CapstanClient client) {
                                         query,
                                         ReadOptions.DEFAULT,
                                         NOTHING_SEEN.merge(written).merge(carried))
-                                .thenApply(result ->
-                                        finish(
-                                                result,
-                                                receipt ->
-                                                        receiver.accept(
-                                                                new ReadSession.Receipt(
-                                                                        Consistency.EVENTUAL,
-                                                                        receipt.staleness()))));
+                                .thenApply(result -> finishAsEventual(result, receiver));
         if (node.isSessionOutOfReach(table.id())) return asConnection.get();
         return read(table, query, level)
                 .exceptionallyCompose(failure -> {
-                    if (!(failure.getCause() instanceof CapstanException known)
-                            || known.refusal()
-                                    .filter(refusal ->
-                                            refusal.reason() == Refusal.Reason.NODES_ABSENT)
-                                    .isEmpty()) return CompletableFuture.failedFuture(failure);
+                    if (!needsAbsentNodes(failure)) return CompletableFuture.failedFuture(failure);
                     node.noteSessionOutOfReach(table.id());
                     return asConnection.get();
                 });
+    }
+
+    private static boolean needsAbsentNodes(Throwable failure) {
+        return failure.getCause() instanceof CapstanException known
+                && known.refusal().map(Refusal::reason).orElse(null) == Refusal.Reason.NODES_ABSENT;
+    }
+
+    private static Outcome.Done finishAsEventual(
+            FinishedRequest result, Consumer<ReadSession.Receipt> receiver) {
+        return finish(
+                result,
+                receipt ->
+                        receiver.accept(
+                                new ReadSession.Receipt(
+                                        Consistency.EVENTUAL, receipt.staleness())));
     }
 
     CompletionStage<FinishedRequest> start(

@@ -1,6 +1,8 @@
 package io.capstan.server.health;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.QuorumSizes;
+import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
@@ -61,11 +63,10 @@ public final class Readiness {
                                                 peer.id().equals(member.node())
                                                         && peer.liveness() == Liveness.DEAD))
                         .count();
-        return policy.quorum()
-                .filter(quorums ->
-                        reached >= quorums.readQuorum().resolve(policy.replicas())
-                                && reached >= quorums.writeQuorum().resolve(policy.replicas()))
-                .isPresent();
+        var sizes = new QuorumSizes(policy);
+        return policy.quorum().isPresent()
+                && reached >= sizes.readQuorum(policy.consistency(), ReplicaCount.AS_TABLE)
+                && reached >= sizes.writeQuorum(ReplicaCount.AS_TABLE);
     }
 
     private static boolean followsLeaderOn(NodeStatus.PeerStatus peer, NodeStatus status) {

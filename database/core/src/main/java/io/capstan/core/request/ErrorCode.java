@@ -246,7 +246,7 @@ public enum ErrorCode {
             1701,
             ErrorCategory.INVALID,
             "The admin port has no such page, or no data for the requested id.",
-            "Use /console, /livez, /readyz, /safe-to-stop, /status, /metrics or /traces/ID."),
+            "Use /console, /livez, /readyz, /servingz, /safe-to-stop, /status, /metrics or /traces/ID."),
     WRONG_METHOD(
             1702,
             ErrorCategory.INVALID,

@@ -69,7 +69,6 @@ final class AbsentNodes {
                     !each.mayHaveTakenEffect();
             case TransactionQuery.Read _ ->
                     each.request.level() instanceof Consistency.Linearizable;
-
             default -> false;
         };
     }

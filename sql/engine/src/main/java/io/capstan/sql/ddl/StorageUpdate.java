@@ -89,7 +89,7 @@ final class StorageUpdate {
                         || moved
                         || TypeRules.changesKeys(old, table)
                         || (recomputation != null && recomputation.tableOid() == table.oid());
-        if (old.hasCells() && !moved && updatesAvailable(old, table, isRewritten)) return;
+        if (old.hasCells() && !moved && copiesAvailableTable(old, table, isRewritten)) return;
         if (isRewritten) {
             edit.change().excludeReaders(old);
             edit.change().excludeWriters(old);
@@ -131,7 +131,7 @@ final class StorageUpdate {
     }
 
     /// Returns whether it has copied the table, which also checks its rows.
-    private boolean updatesAvailable(
+    private boolean copiesAvailableTable(
             TableDefinition old, TableDefinition table, boolean isRewritten) {
         StoppedTables stopped = context.transaction().stoppedTables();
         if (!stopped.isPublished(old)) return false;
