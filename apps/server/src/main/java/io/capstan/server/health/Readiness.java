@@ -1,6 +1,7 @@
 package io.capstan.server.health;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.kernel.actor.Liveness;
@@ -64,7 +65,7 @@ public final class Readiness {
                                                         && peer.liveness() == Liveness.DEAD))
                         .count();
         var sizes = new QuorumSizes(policy);
-        return policy.quorum().isPresent()
+        return !policy.has(Trait.ONE_ORDER)
                 && reached >= sizes.readQuorum(policy.consistency(), ReplicaCount.AS_TABLE)
                 && reached >= sizes.writeQuorum(ReplicaCount.AS_TABLE);
     }
