@@ -3,6 +3,8 @@ package io.capstan.sqlstore;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClusterCatalog;
+import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.ClusterPlacements;
 import io.capstan.client.net.Directories;
 import io.capstan.client.net.ShardBounds;
@@ -10,6 +12,7 @@ import io.capstan.client.net.StatisticsReader;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
@@ -111,6 +114,24 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
             keyspaces.forget();
             return OptionalLong.empty();
         }
+    }
+
+    /// The limits of the database's dropped keyspaces go, or each TRUNCATE would leave one more.
+    @Override
+    public void copyRateLimits(String from, String to) {
+        keyspaces.run(() -> {
+            ClusterCatalog catalog = client.catalog(ReadOptions.DEFAULT);
+            List<RateLimit> limits = RateLimit.in(catalog.rows(RateLimit.ROWS));
+            if (limits.stream().noneMatch(limit -> limit.table().equals(from))) return;
+            var jobs = new ClusterJobs(client);
+            for (RateLimit limit : limits) {
+                if (limit.table().equals(from))
+                    jobs.set(new RateLimit(to, limit.user(), limit.perSecond()));
+                else if (limit.table().startsWith(Keyspaces.mainOf(from) + ".")
+                        && catalog.tables().stream().noneMatch(table -> limit.covers(table.name())))
+                    jobs.set(new RateLimit(limit.table(), limit.user(), 0));
+            }
+        });
     }
 
     @Override

@@ -3,7 +3,15 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.ClusterJobs;
+import io.capstan.core.catalog.RateLimit;
+import io.capstan.core.catalog.TableEntry;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -121,5 +129,27 @@ class AvailableMigrationsTest extends AvailableCases {
                 "commit");
         pass(1);
         assertThat(rows(there, "update t set a = a + 1 returning *")).isEqualTo("1|2|1");
+    }
+
+    @Test
+    void aRateLimitFollowsItsTableToANewKeyspace() {
+        create("a int", "");
+        CapstanClient client = here.process().client();
+        Supplier<String> newest =
+                () -> Collections.max(client.tables(), Comparator.comparing(TableEntry::id)).name();
+        on(
+                here.process(),
+                () -> {
+                    new ClusterJobs(client).set(new RateLimit(newest.get(), "", 500));
+                    return here.execute("truncate t");
+                });
+        var expected = new RateLimit(on(here.process(), newest), "", 500);
+        List<RateLimit> limits =
+                on(
+                        here.process(),
+                        () ->
+                                RateLimit.in(
+                                        client.catalog(ReadOptions.DEFAULT).rows(RateLimit.ROWS)));
+        assertThat(limits).hasSize(2).contains(expected);
     }
 }

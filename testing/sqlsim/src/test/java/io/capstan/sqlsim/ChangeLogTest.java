@@ -289,7 +289,8 @@ class ChangeLogTest extends SimulatedSqlCases {
     @Test
     void aTableWithoutTransactionsIsAsInTheBackupOrMissing() {
         with(() -> {
-            sql.execute("CREATE TABLE carts (id int PRIMARY KEY) WITH (replication = 'quorum')");
+            sql.execute(
+                    "CREATE TABLE carts (id int PRIMARY KEY) WITH (replication = 'quorum', conditional = on)");
             Table quorum =
                     create("quorum", "replication", "quorum", "conflict", "lww", "shards", "3");
             for (int i = 0; i < 20; i++) quorum.put(Bytes.ofLong(i), KEY);

@@ -214,4 +214,23 @@ class MergedRowsTest extends AvailableCases {
         assertThat(rows(there, "explain " + query)).contains("t_a_idx");
         assertEverywhere(query, "2");
     }
+
+    @Test
+    void decimalCountersAddUpExactlyWithinTheirTypes() {
+        create(
+                "money numeric(5,2), wide numeric",
+                ", counters = 'money,wide'",
+                "insert into t values (1, 10.10, 1e30), (2, 990, 'NaN')");
+        apart(
+                "update t set money = money + 4.01, wide = wide + 1e30; update t set money = money + 4",
+                "update t set money = money + 5.5, wide = wide - 0.001");
+        assertEverywhere(
+                "select money, wide from t order by id",
+                "23.61|1999999999999999999999999999999.999 999.99|NaN");
+        assertFails("22003", "update t set wide = wide + 'NaN' where id = 1");
+        apart("update t set money = 0, wide = 1", "update t set money = money - 0.25");
+        run(here, "alter table t alter money type numeric(9,3)");
+        pass(2);
+        assertEverywhere("select money, wide from t order by id", "-0.250|1 -0.250|1");
+    }
 }

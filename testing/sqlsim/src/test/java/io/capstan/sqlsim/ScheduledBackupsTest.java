@@ -39,6 +39,7 @@ import io.capstan.core.secret.SecretKeys;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.Protocols;
 import io.capstan.serving.job.StoredJobs;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.MemoryLocation;
@@ -211,6 +212,14 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
                 "INSERT INTO baskets (n) VALUES (1)");
     }
 
+    /// The log does not follow such a table.
+    private void createWholeRowBaskets() {
+        run(
+                sql,
+                "CREATE TABLE baskets (id serial PRIMARY KEY, n int) WITH (replication = quorum, conditional = on, shards = 1)",
+                "INSERT INTO baskets (n) VALUES (1)");
+    }
+
     private HybridTime now() {
         return on(sql.process(), () -> Snapshot.clusterTime(sql.process().client()));
     }
@@ -344,8 +353,91 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
     }
 
     @Test
-    void newStorageIsSavedAgainAfterItsLoad() {
+    void aMomentHasMergedRowsWithoutLaterWritesAlsoAfterAPause() {
         createBaskets();
+        pass(6);
+        call(JobCall.Action.PAUSE);
+        run(sql, "INSERT INTO baskets (n) VALUES (2), (3)", "DELETE FROM baskets WHERE n = 1");
+        pass(3);
+        call(JobCall.Action.RESUME);
+        pass(5);
+        HybridTime beforeMistake = now();
+        pass(1);
+        run(sql, "UPDATE baskets SET n = 0");
+        watch(6);
+        restore(at(beforeMistake), "copy");
+        assertThat(inCopy("SELECT n FROM baskets ORDER BY n")).containsExactly(2L, 3L);
+        assertThat(stored.folders()).noneMatch(folder -> folder.startsWith("extra-"));
+    }
+
+    @Test
+    void aWriteThatAnAbsentNodeKeptFromAFullBackupIsInLaterMoments() {
+        createBaskets();
+        SqlConnection absent = connect(3);
+        pass(6);
+        run(absent, "SELECT n FROM baskets");
+        for (int other = 1; other <= 2; other++) {
+            world.network().cut(3, other, FaultKind.PARTITION);
+            world.network().cut(other, 3, FaultKind.PARTITION);
+        }
+        pass(5);
+        run(absent, "UPDATE baskets SET n = 9");
+        schedule = schedule.withRequest();
+        call(JobCall.Action.ALTER);
+        pass(60);
+        requireRecent();
+        assertThat(BackupState.of(job()).requests()).isOne();
+        world.network().heal();
+        watch(15);
+        restore(restoreShown(), "copy");
+        assertThat(inCopy("SELECT n FROM baskets")).containsExactly(9L);
+    }
+
+    @Test
+    void aMomentWithinASlowBackupLacksTheMistakeThatTheBackupHasRead() {
+        createBaskets();
+        pass(8);
+        var hangs = new AtomicBoolean(true);
+        refused =
+                name -> {
+                    while (hangs.get() && name.endsWith("/plan"))
+                        sql.process().client().runtime().sleep(Duration.ofSeconds(1));
+                    return false;
+                };
+        schedule = schedule.withRequest();
+        call(JobCall.Action.ALTER);
+        pass(10);
+        HybridTime beforeMistake = now();
+        pass(1);
+        run(sql, "DELETE FROM baskets");
+        hangs.set(false);
+        watch(12);
+        assertThat(BackupState.of(job()).requests()).isOne();
+        assertThat(BackupState.of(job()).last()).isLessThan(beforeMistake);
+        restore(at(beforeMistake), "copy");
+        assertThat(inCopy("SELECT n FROM baskets")).containsExactly(1L);
+    }
+
+    @Test
+    void aMomentLacksMergedRowsThatChangedBeforeTheirScan() {
+        call(JobCall.Action.PAUSE);
+        pass(3);
+        createBaskets();
+        HybridTime unseen = now();
+        pass(1);
+        run(sql, "UPDATE baskets SET n = 2");
+        call(JobCall.Action.RESUME);
+        watch(12);
+        requireRecent();
+        assertThat(at(unseen).missing())
+                .singleElement()
+                .asString()
+                .contains("baskets", "all its rows only from");
+    }
+
+    @Test
+    void newStorageIsSavedAgainAfterItsLoad() {
+        createWholeRowBaskets();
         pass(6);
         run(sql, "INSERT INTO baskets (n) VALUES (2)");
         pass(25);
@@ -356,7 +448,7 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
     @Test
     void aTableThatCannotBeSavedHoldsBackTheShownMomentButNotOtherTables() {
         refused = name -> name.startsWith("extra-");
-        createBaskets();
+        createWholeRowBaskets();
         HybridTime created = now();
         watch(25);
         assertThat(job().problem()).contains("baskets is missing", "could not be saved");

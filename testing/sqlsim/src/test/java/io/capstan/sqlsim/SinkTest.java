@@ -330,4 +330,20 @@ class SinkTest extends SimulatedSqlCases {
                         }))
                 .isInstanceOf(JobRun.Stopped.class);
     }
+
+    @Test
+    void aSinkFollowsItsTableToMergedRowsAndBackAndHoldsTheirDeletions() {
+        deliver(TABLE, "insert into t values (1, 0), (2, 0)");
+        pass(60);
+        run(sql, "alter table t set (replication = multi_primary, shards = 1, version_age = '5s')");
+        assertThat(news(8))
+                .containsExactlyInAnyOrder("t", "r{id:1}{id:1,v:0}", "r{id:2}{id:2,v:0}");
+        call(JobCall.Action.PAUSE, 0);
+        run(sql, "delete from t where id = 1", "update t set v = 1", "update t set v = 2");
+        assertThat(news(45)).isEmpty();
+        call(JobCall.Action.RESUME, 0);
+        assertThat(news(5)).containsExactlyInAnyOrder("d{id:1}null", "u{id:2}{id:2,v:2}");
+        run(sql, "alter table t set (replication = raft)", "update t set v = 3");
+        assertThat(news(8)).containsExactly("t", "r{id:2}{id:2,v:2}", "u{id:2}{id:2,v:3}");
+    }
 }

@@ -1,6 +1,7 @@
 package io.capstan.cli.backup;
 
 import io.capstan.backup.cluster.Snapshot;
+import io.capstan.backup.log.LogRecorder;
 import io.capstan.backup.log.Moment;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -11,7 +12,6 @@ import io.capstan.core.catalog.BackupState;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.Standstills;
 import io.capstan.core.consistency.Durations;
-import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.json.JsonObject;
@@ -32,11 +32,12 @@ public record ScheduleView(
         List<StandingJobs.Status> schedules = new StandingJobs(client).list(BackupSchedule.KIND);
         if (schedules.isEmpty()) return List.of();
         HybridTime now = Snapshot.clusterTime(client);
+        long version = Snapshot.clusterVersion(client);
         boolean hasNontransactional =
                 client.tables().stream()
                         .anyMatch(table ->
                                 !table.id().equals(TableId.SYSTEM)
-                                        && !table.policy().has(Trait.TRANSACTIONS));
+                                        && !LogRecorder.follows(table, version));
         Standstills standstills = new ClusterJobs(client).standstills();
         return schedules.stream()
                 .map(each ->

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -201,25 +202,10 @@ public final class FeedCommand implements Callable<Integer> {
     }
 
     private ChangeLines open(CapstanClient client, FeedOptions options, Optional<String> after) {
-        if (database != null)
-            return new SqlLines(
-                    after.isPresent()
-                            ? SqlFeed.resume(
-                                    client,
-                                    database,
-                                    table,
-                                    after.get(),
-                                    options,
-                                    System::currentTimeMillis)
-                            : SqlFeed.start(
-                                    client, database, table, options, System::currentTimeMillis));
+        if (database != null) return openSql(client, options, after);
         try {
-            if (!client.table(table).policy().has(Trait.ONE_ORDER) && (resolved || until != null))
-                throw CapstanException.refused(
-                        ErrorCode.FEED_UNSUPPORTED,
-                        "table "
-                                + table
-                                + " has no leader, so its feed has no resolved time; omit --resolved and --until");
+            if (!client.table(table).policy().has(Trait.ONE_ORDER) && needsResolvedTimes())
+                throw lacksResolvedTimes();
             return new KeyValueLines(
                     client.watch(
                             table,
@@ -232,6 +218,30 @@ public final class FeedCommand implements Callable<Integer> {
                             + table
                             + "'; for a SQL table add --database NAME");
         }
+    }
+
+    private ChangeLines openSql(CapstanClient client, FeedOptions options, Optional<String> after) {
+        String of = Objects.requireNonNull(database);
+        SqlFeed feed =
+                after.isPresent()
+                        ? SqlFeed.resume(
+                                client, of, table, after.get(), options, System::currentTimeMillis)
+                        : SqlFeed.start(client, of, table, options, System::currentTimeMillis);
+        if (feed.hasResolvedTimes() || !needsResolvedTimes()) return new SqlLines(feed);
+        feed.close();
+        throw lacksResolvedTimes();
+    }
+
+    private boolean needsResolvedTimes() {
+        return resolved || until != null;
+    }
+
+    private CapstanException lacksResolvedTimes() {
+        return CapstanException.refused(
+                ErrorCode.FEED_UNSUPPORTED,
+                "table "
+                        + table
+                        + " has no leader, so its feed has no resolved time; omit --resolved and --until");
     }
 
     private void say(String text) {

@@ -244,7 +244,7 @@ enum Metric {
             Kind.GAUGE,
             "capstan.backup.nontransactional.age",
             "capstan_backup_nontransactional_age_seconds",
-            "the greatest age that a table without transactions has in that moment",
+            "the greatest age that a table outside the log has in that moment",
             "name",
             "continuous"),
     BACKUP_OVERDUE(

@@ -69,6 +69,11 @@ public final class FeedOptions {
         return copy(other -> other.hasPrevious = true);
     }
 
+    @Internal
+    public FeedOptions withoutPrevious() {
+        return copy(other -> other.hasPrevious = false);
+    }
+
     /// How often a shard without changes reports its resolved time: 10 ms to 10 s.
     public FeedOptions withResolvedInterval(Duration interval) {
         require(

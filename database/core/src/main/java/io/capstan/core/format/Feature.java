@@ -279,7 +279,15 @@ public enum Feature {
     CONCURRENT_VALUES(15),
     /// Keys of SQL's batch log that are used again. An older node could delete a later record
     /// there.
-    REUSED_BATCH_KEYS(15);
+    REUSED_BATCH_KEYS(15),
+    /// Available SQL tables that are hashed by a part of their key. An older node would not find
+    /// the rows.
+    HASHED_KEY_PREFIXES(15),
+    /// Counters of type `numeric`. An older node would misread their totals.
+    DECIMAL_COUNTERS(15),
+    /// The cursors of available SQL tables in sinks and in the log of a backup. An older node could
+    /// not read them.
+    MERGED_ROW_FEEDS(15);
 
     private final int since;
 

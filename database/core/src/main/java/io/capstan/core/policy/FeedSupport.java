@@ -1,7 +1,9 @@
 package io.capstan.core.policy;
 
+import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.version.ConflictRule;
 import java.util.Optional;
 
 /// Which policies have a feed, and what it promises.
@@ -16,6 +18,13 @@ public final class FeedSupport {
             return Optional.of("the replica that serves it would have to be trusted");
 
         return Optional.empty();
+    }
+
+    /// Whether SQL keeps rows there that merge by column.
+    @Internal
+    public static boolean isAvailableSqlTable(String name, TablePolicy policy) {
+        return name.startsWith("sql.")
+                && policy.quorum().filter(its -> its.conflict() == ConflictRule.CELLS).isPresent();
     }
 
     /// What the feed of a table with this policy gives, for its guarantee card.

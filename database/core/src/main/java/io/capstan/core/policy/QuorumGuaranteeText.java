@@ -85,7 +85,11 @@ final class QuorumGuaranteeText {
 
     private String partitionLine() {
         if (replicas == 1) return "answers only on the side that has the one copy";
-        return sides() + ConflictText.inPartition(quorum.conflict());
+        return sides()
+                + ConflictText.inPartition(quorum.conflict())
+                + (write > 1
+                        ? "; a write that names fewer replicas is LOST if they are cut off and replaced"
+                        : "");
     }
 
     private String sides() {

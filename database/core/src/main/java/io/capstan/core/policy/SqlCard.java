@@ -103,9 +103,9 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
     }
 
     private String feedLine() {
-        return hasTransactions()
+        return hasTransactions() || hasCells()
                 ? FeedSupport.cardText(policy())
-                : "refused: in SQL a feed needs a table with transactions";
+                : "refused: in SQL a feed needs a table with transactions, or one that merges by column";
     }
 
     private CardText wording(AccessMode usual) {
@@ -158,7 +158,7 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
                     + (policy().commitWait() ? "; each commit waits twice clock.max_error" : "");
         return hasCells()
                 ? "all writes take effect or none, but not at one moment, and without isolation or row locks; the batch log is in the table's own shards"
-                : "reads freely, without isolation, and writes one row and nothing else";
+                : "reads freely, without isolation, and writes one row and nothing else; outside BEGIN, a write stays although a later statement of its message fails; a write through a node that has not heard of a TRUNCATE or DROP COLUMN is LOST";
     }
 
     private String needsLine() {

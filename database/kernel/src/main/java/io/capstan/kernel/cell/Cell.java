@@ -33,7 +33,8 @@ public record Cell(
         VALUE,
         /// Deletes one value.
         TOMBSTONE,
-        /// Adds eight bytes to a counter. Its coordinator replaces it by a value: its own total.
+        /// Adds [an amount][Amounts] to a counter. Its coordinator replaces it by a value: its own
+        /// total.
         INCREMENT
     }
 
@@ -62,7 +63,11 @@ public record Cell(
     }
 
     public static Cell increment(int column, long delta, long timestamp) {
-        return new Cell(Kind.INCREMENT, column, Bytes.EMPTY, Bytes.ofLong(delta), timestamp, 0, 0);
+        return increment(column, Bytes.ofLong(delta), timestamp);
+    }
+
+    public static Cell increment(int column, Bytes amount, long timestamp) {
+        return new Cell(Kind.INCREMENT, column, Bytes.EMPTY, amount, timestamp, 0, 0);
     }
 
     /// This value with a lifetime that begins now; 0 for none.

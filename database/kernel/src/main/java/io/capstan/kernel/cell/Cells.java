@@ -55,7 +55,7 @@ public final class Cells {
 
     private static Cell winner(Cell one, Cell other) {
         if (one.kind() != Cell.Kind.INCREMENT) return other.beats(one) ? other : one;
-        long sum = one.value().longAt(0) + other.value().longAt(0);
+        Bytes sum = Amounts.add(one.value(), other.value());
         return Cell.increment(one.column(), sum, Math.max(one.timestamp(), other.timestamp()));
     }
 

@@ -42,12 +42,12 @@ public final class Increments {
 
     private static Cell total(
             Cell increment, @Nullable Cell before, Bytes element, boolean isRepeated) {
-        long sum = isRepeated ? 0 : increment.value().longAt(0);
+        Bytes sum = isRepeated ? Bytes.ofLong(0) : increment.value();
         long timestamp = increment.timestamp();
         if (before != null) {
-            if (before.value().length() == Long.BYTES) sum += before.value().longAt(0);
+            sum = Amounts.add(before.value(), sum);
             timestamp = Math.max(timestamp, before.timestamp() + 1);
         }
-        return Cell.value(increment.column(), element, Bytes.ofLong(sum), timestamp);
+        return Cell.value(increment.column(), element, sum, timestamp);
     }
 }

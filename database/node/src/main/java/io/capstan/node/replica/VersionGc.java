@@ -11,6 +11,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
@@ -279,8 +280,22 @@ public final class VersionGc implements HostPart {
             horizon = HybridTime.min(horizon, held);
             slot.versionsRemovedUntil(horizon);
             recordHorizon(slot);
+        } else if (isAvailableSqlTable(slot)) {
+            HybridTime held = oldestHeld(slot, now);
+            // A job that keeps up is a few seconds behind, which the retention covers.
+            if (now.plusMillis(-retention(slot).toMillis() / 2).isAfter(held)) {
+                run.wasHeldBack = true;
+                horizon = held.plusMillis(-retention(slot).toMillis());
+            }
         }
         return horizon;
+    }
+
+    /// Of the leaderless tables, only these have sinks and are in the log of a backup.
+    private boolean isAvailableSqlTable(ReplicaSlot<?> slot) {
+        return catalog.table(slot.store.descriptor().table())
+                .filter(table -> FeedSupport.isAvailableSqlTable(table.name(), table.policy()))
+                .isPresent();
     }
 
     private HybridTime graceHorizon(ReplicaSlot<?> slot, ShardRun run, HybridTime now) {

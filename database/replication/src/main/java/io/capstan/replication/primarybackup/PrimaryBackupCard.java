@@ -7,7 +7,7 @@ import io.capstan.core.policy.Guarantees;
 final class PrimaryBackupCard {
     private static final String TOLD =
             "; a session that wrote or read one gets CAP-1205 for its reads of that shard, except at"
-                    + " eventual and bounded";
+                    + " eventual and bounded, or if it has used over 64 shards";
 
     private final Guarantees guarantees;
     private final PrimaryBackupOptions options;

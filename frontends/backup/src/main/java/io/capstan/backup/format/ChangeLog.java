@@ -47,7 +47,13 @@ public record ChangeLog(BackupLocation target) {
     }
 
     public void append(Segment segment) {
-        CheckedFile.write(target, segment.name(), segment::write);
+        CheckedFile.write(
+                target,
+                segment.name(),
+                segment.tables().stream().anyMatch(LoggedTable::isMerged)
+                        ? CheckedFile.MERGED_FORMAT
+                        : CheckedFile.FIRST_FORMAT,
+                segment::write);
     }
 
     public Segment read(String name) {

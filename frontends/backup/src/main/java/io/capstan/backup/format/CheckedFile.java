@@ -13,17 +13,25 @@ import java.util.function.Function;
 /// file's name and its content. A SHA-256 follows.
 final class CheckedFile {
     private static final Bytes MAGIC = Bytes.utf8("capstan file\n");
-    private static final int FORMAT = 1;
+    static final int FIRST_FORMAT = 1;
+
+    /// That of a segment with merged rows.
+    static final int MERGED_FORMAT = 2;
 
     private CheckedFile() {}
 
     static void write(BackupLocation target, String name, Consumer<WireWriter> content) {
+        write(target, name, FIRST_FORMAT, content);
+    }
+
+    static void write(
+            BackupLocation target, String name, int format, Consumer<WireWriter> content) {
         WireWriter out = new WireWriter().text(name);
         content.accept(out);
         Bytes compressed = Bytes.wrap(Zlib.compress(out.take()));
         target.write(
                 name,
-                Sha256.append(new WireWriter().raw(MAGIC).varint(FORMAT).raw(compressed).take()));
+                Sha256.append(new WireWriter().raw(MAGIC).varint(format).raw(compressed).take()));
     }
 
     static <T> Optional<T> read(
@@ -38,7 +46,7 @@ final class CheckedFile {
 
     private static WireReader open(String name, byte[] stored) {
         var frame = new WireReader(Sha256.verified(name, MAGIC, stored));
-        var _ = ManifestFile.readFormat(name, frame, FORMAT);
+        var _ = ManifestFile.readFormat(name, frame, MERGED_FORMAT);
         var in = new WireReader(Zlib.decompress(name, frame.raw(frame.remaining()).toArray()));
         if (!in.text().equals(name))
             throw new DamagedFileException(name, "it has the content of another file");

@@ -2,14 +2,14 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.log.Moment;
 
-/// What a restore in place does with the present rows of tables without transactions, which no log
-/// and no old version has.
+/// What a restore in place does with the present rows of tables without transactions, which no old
+/// version has.
 public enum NontransactionalRows {
     /// For a backup, whose tables are all of its time.
     REPLACE,
 
-    /// For a moment, which has them as of an earlier backup. A table stays as it is, unless it is
-    /// younger than the moment, and the saved rows only add to it.
+    /// For a moment, which has them as of an earlier backup, or as one replica had them. A table
+    /// stays as it is, unless it is younger than the moment, and the saved rows only add to it.
     KEEP_NEWER,
 
     /// For a backup of the past, which has only a copy of their present.

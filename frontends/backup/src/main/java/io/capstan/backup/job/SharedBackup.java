@@ -3,6 +3,7 @@ package io.capstan.backup.job;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.BackupEnd;
 import io.capstan.backup.format.BackupPlan;
 import io.capstan.backup.format.BackupWriter;
 import io.capstan.backup.format.Backups;
@@ -15,6 +16,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -161,6 +163,10 @@ public final class SharedBackup {
         for (DataFile file : backup.files())
             if (!present.contains(file.name()))
                 throw new BackupException("%s has vanished from %s", file.name(), writer.target());
+        if (snapshot.tables().stream()
+                .anyMatch(table -> FeedSupport.isAvailableSqlTable(table.name(), table.policy())))
+            new BackupEnd(writer.target(), backup.id())
+                    .write(Snapshot.clusterTime(writer.client()));
         Map<String, TableId> ids = new TreeMap<>();
         Set<Gap> gaps = new LinkedHashSet<>(backup.gaps());
         for (TableEntry table : snapshot.tables()) {
@@ -188,6 +194,7 @@ public final class SharedBackup {
         backup.files().forEach(file -> unused.remove(file.name()));
         Backups.manifestNames(backup.id()).forEach(unused::remove);
         unused.remove(BackupPlan.fileName(backup.id()));
+        unused.remove(new BackupEnd(writer.target(), backup.id()).fileName());
         try {
             unused.forEach(writer.target()::delete);
         } catch (BackupException _) {

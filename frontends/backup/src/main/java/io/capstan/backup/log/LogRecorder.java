@@ -14,7 +14,9 @@ import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireReader;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Writes the change log. Its whole state is the last [Segment], so another node can continue it.
 ///
@@ -84,7 +87,8 @@ public final class LogRecorder {
         }
     }
 
-    /// Stands before the first segment of a chain, and is not written.
+    /// Stands before the first segment of a chain, and is not written. Merged rows need a scan,
+    /// because their feed cannot begin exactly at a time.
     private static Segment origin(CapstanClient client) {
         HybridTime start = Snapshot.clusterTime(client);
         long nextId = nextTableId(client);
@@ -98,7 +102,8 @@ public final class LogRecorder {
                                         table.name(),
                                         HybridTime.ZERO,
                                         false,
-                                        history.filter(_ -> isFollowed(table))))
+                                        history.filter(
+                                                _ -> table.policy().has(Trait.TRANSACTIONS))))
                         .toList();
         return new Segment(
                 "", "", start, start, start, HybridTime.ZERO, nextId, false, tables, Bytes.EMPTY);
@@ -118,8 +123,11 @@ public final class LogRecorder {
                 .orElse(TableId.SYSTEM.value() + 1);
     }
 
-    private static boolean isFollowed(TableEntry table) {
-        return table.policy().has(Trait.TRANSACTIONS);
+    /// Whether the log has the table's changes, in a cluster of this version.
+    public static boolean follows(TableEntry table, long version) {
+        return table.policy().has(Trait.TRANSACTIONS)
+                || (version >= Feature.MERGED_ROW_FEEDS.since()
+                        && FeedSupport.isAvailableSqlTable(table.name(), table.policy()));
     }
 
     /// The log needs the versions of all tables from this time on, also of those that it has not
@@ -170,7 +178,8 @@ public final class LogRecorder {
         boolean lacksTable = end.lacksTable;
         system.record(client, newest, this::add);
         // Only a version that is read after the end covers the formats of all changes.
-        var descriptions = new TableDescriptions(client, Snapshot.clusterVersion(client));
+        long version = Snapshot.clusterVersion(client);
+        var descriptions = new TableDescriptions(client, version);
         obstacle = Optional.empty();
         List<LoggedTable> tables = new ArrayList<>();
         for (LoggedTable each : known.values())
@@ -194,7 +203,7 @@ public final class LogRecorder {
                             earlierName,
                             namedAt.orElse(newest),
                             false,
-                            follow(table, before == null)));
+                            follow(table, before, follows(table, version))));
         }
         if (lacksTable) complete.addHole(last.until(), newest.next());
         HybridTime reached =
@@ -265,8 +274,11 @@ public final class LogRecorder {
     }
 
     private void ended(LoggedTable.History history) {
-        complete.addHole(
-                HybridTime.max(history.reached(), history.since().previous()), newest.next());
+        HybridTime covered =
+                history.start().isAfter(HybridTime.max(history.since(), complete.time()))
+                        ? HybridTime.ZERO
+                        : history.reached();
+        complete.addHole(HybridTime.max(covered, history.since().previous()), newest.next());
     }
 
     /// Empty if the table has lost its name since it was listed.
@@ -281,15 +293,17 @@ public final class LogRecorder {
                 .map(Row::version);
     }
 
-    private Optional<LoggedTable.History> follow(TableEntry table, boolean isNew) {
+    private Optional<LoggedTable.History> follow(
+            TableEntry table, @Nullable LoggedTable before, boolean isFollowed) {
+        boolean isNew = before == null;
         TableFollower follower = followers.get(table.id());
-        if (follower != null && (follower.hasLostHistory() || !isFollowed(table))) {
+        if (follower != null && (follower.hasLostHistory() || !isFollowed)) {
             // What it has reached within this segment is not recorded.
             complete.addHole(last.complete(), newest.next());
             followers.remove(table.id());
             follower = null;
         }
-        if (!isFollowed(table)) return Optional.empty();
+        if (!isFollowed) return Optional.empty();
         if (follower == null) {
             if (!isNew) complete.addHole(last.complete(), newest.next());
             follower = TableFollower.scanning(table, isNew ? last.until() : newest);
@@ -301,6 +315,13 @@ public final class LogRecorder {
                                 Optional.of(
                                         "the log waits for table " + table.name() + ": " + why));
         follower.retryIfFailed();
-        return Optional.of(follower.history());
+        LoggedTable.History history = follower.history();
+        if (history.start().isAfter(history.since())
+                && !Optional.ofNullable(before)
+                        .flatMap(LoggedTable::history)
+                        .map(LoggedTable.History::start)
+                        .equals(Optional.of(history.start())))
+            complete.addHole(history.since().previous(), newest.next());
+        return Optional.of(history);
     }
 }

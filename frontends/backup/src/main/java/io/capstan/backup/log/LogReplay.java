@@ -3,6 +3,7 @@ package io.capstan.backup.log;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.RedisDatabase;
 import io.capstan.backup.cluster.SavedSqlCatalog;
+import io.capstan.backup.format.BackupEnd;
 import io.capstan.backup.format.ChangeLog;
 import io.capstan.backup.format.DamagedFileException;
 import io.capstan.backup.format.LoggedTable;
@@ -17,8 +18,12 @@ import io.capstan.sql.layout.StoredCatalog;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Finds the rows that some tables had at one time: a backup, and the changes since.
 ///
@@ -34,13 +39,23 @@ final class LogReplay implements MomentRows {
     private final Manifest backup;
     private final HybridTime time;
     private final SortedChanges sorted;
+    private final boolean avoidsLaterRows;
+    private final Set<TableId> withLaterRows = new TreeSet<>();
     private final UsersAndSettings system = new UsersAndSettings();
     private final Map<TableId, SavedTable> wanted = new TreeMap<>();
     private final Map<TableId, Source> sources = new TreeMap<>();
+    private final Map<TableId, HybridTime> reachedBefore = new TreeMap<>();
     private final Map<TableId, String> problems = new TreeMap<>();
 
-    /// `files` are those of the target and of `sorted`.
-    LogReplay(BackupLocation files, Manifest backup, HybridTime time, SortedChanges sorted) {
+    /// `files` are those of the target and of `sorted`. With `avoidsLaterRows`, an available table
+    /// builds on what came before the backup if that has read it too late.
+    LogReplay(
+            BackupLocation files,
+            Manifest backup,
+            HybridTime time,
+            SortedChanges sorted,
+            boolean avoidsLaterRows) {
+        this.avoidsLaterRows = avoidsLaterRows;
         this.files = files;
         log = new ChangeLog(files);
         this.backup = backup;
@@ -80,6 +95,8 @@ final class LogReplay implements MomentRows {
 
     private void replay(Segment segment) {
         for (LoggedTable table : segment.tables()) {
+            if (table.isMerged() && !segment.until().isAfter(time))
+                reachedBefore.putIfAbsent(table.id(), table.history().orElseThrow().reached());
             SavedTable empty = wanted.get(table.id());
             if (empty != null && !sources.containsKey(table.id()))
                 table.history().ifPresent(history -> findSource(table, history, empty));
@@ -98,6 +115,8 @@ final class LogReplay implements MomentRows {
         Optional<SavedTable> saved =
                 backup.table(table.id()).filter(_ -> !history.since().isAfter(backup.time()));
         if (!history.covers(time)) problems.putIfAbsent(table.id(), whyNot(table, history));
+        else if (table.isMerged())
+            sources.put(table.id(), mergedSource(table.id(), history, empty));
         else if (saved.isPresent())
             sources.put(
                     table.id(),
@@ -110,7 +129,42 @@ final class LogReplay implements MomentRows {
         else problems.put(table.id(), "no backup has the rows from which its log starts");
     }
 
+    /// A backup of 12:00 may read the table at 12:20, and so have a mistake of 12:10. Changes of
+    /// any time count, since one may have arrived long after its write.
+    private Source mergedSource(TableId id, LoggedTable.History history, SavedTable empty) {
+        Predicate<Manifest> isContinued =
+                its -> its.table(id).isPresent() && !history.since().isAfter(its.time());
+        Optional<Manifest> base = Optional.of(backup).filter(isContinued);
+        if (base.isPresent() && !new BackupEnd(files, backup.id()).isBefore(time)) {
+            withLaterRows.add(id);
+            if (avoidsLaterRows) {
+                base =
+                        new MomentBases(files)
+                                .refresh()
+                                .backup(backup.time().previous(), _ -> true)
+                                .filter(isContinued);
+                base.flatMap(its -> its.table(id)).ifPresent(this::requireIntact);
+            }
+        }
+        return new Source(
+                base.map(its -> empty.withLayers(its.table(id).orElseThrow().layers()))
+                        .orElse(empty),
+                history.since(),
+                base.map(Manifest::time).orElse(history.since()));
+    }
+
+    private void requireIntact(SavedTable table) {
+        var _ = table.read(files).filter(_ -> false).next();
+    }
+
+    boolean hasLookedBeforeBackup() {
+        return avoidsLaterRows && !withLaterRows.isEmpty();
+    }
+
     private String whyNot(LoggedTable table, LoggedTable.History history) {
+        if (table.isMerged() && history.start().isAfter(time))
+            return "it has no transactions, and the log has all its rows only from "
+                    + Moment.text(history.start());
         if (history.since().isAfter(time))
             return "a copy, a recovery or a long interruption took its history, and its log begins anew at "
                     + Moment.text(history.since());
@@ -135,6 +189,20 @@ final class LogReplay implements MomentRows {
             rows++;
         }
         return table.withChanges(List.of(), rows);
+    }
+
+    @Override
+    public String mergedStates(TableId id) {
+        Source source = Objects.requireNonNull(sources.get(id));
+        return "each row is as some replica had it at "
+                + Moment.text(
+                        HybridTime.max(source.first, reachedBefore.getOrDefault(id, source.floor)))
+                + " or later"
+                + (!avoidsLaterRows && withLaterRows.contains(id)
+                        ? "; backup "
+                                + backup.id()
+                                + " was still reading at the moment, so rows can have LATER writes"
+                        : "");
     }
 
     @Override

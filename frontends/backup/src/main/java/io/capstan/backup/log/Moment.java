@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -174,14 +175,24 @@ public record Moment(
                                 MomentTables.withoutDrafts(segment, time),
                                 table -> table.asOf(time).groupName(),
                                 "the log at " + text(time));
-        var replay =
-                new LogReplay(
-                        files,
-                        backup,
-                        time,
-                        new SortedChanges(
-                                scratch, SCRATCH_FOLDER, SortedChanges.MAX_BUFFERED_BYTES));
-        replay.run(tables, segment, names);
+        Function<Boolean, LogReplay> replays =
+                avoidsLaterRows ->
+                        new LogReplay(
+                                files,
+                                backup,
+                                time,
+                                new SortedChanges(
+                                        scratch, SCRATCH_FOLDER, SortedChanges.MAX_BUFFERED_BYTES),
+                                avoidsLaterRows);
+        LogReplay replay = replays.apply(true);
+        try {
+            replay.run(tables, segment, names);
+        } catch (BackupException failure) {
+            // Retention may have deleted that part of the target, or it is damaged.
+            if (!replay.hasLookedBeforeBackup()) throw failure;
+            replay = replays.apply(false);
+            replay.run(tables, segment, log.from(time));
+        }
         var found = new MomentTables(new MomentBases(target).refresh(), backup, time, replay);
         found.decide(tables, segment, selection);
         var manifest =

@@ -160,6 +160,11 @@ final class MomentCheck {
         }
 
         @Override
+        public String mergedStates(TableId id) {
+            return "each row is as some replica had it";
+        }
+
+        @Override
         public String problem(TableId id) {
             return "the log does not have it";
         }

@@ -5,13 +5,16 @@ import io.capstan.core.id.TableId;
 import io.capstan.sql.layout.StoredCatalog;
 import java.util.Optional;
 
-/// What [MomentTables] must know of the tables with transactions at its time. A restore finds it in
-/// the log, and a running schedule in the cluster.
+/// What [MomentTables] must know of the tables of the log at its time. A restore finds it in the
+/// log, and a running schedule in the cluster.
 interface MomentRows {
     /// With the number of its rows, or 1 if that is unknown. Empty if there is a [#problem].
     Optional<SavedTable> table(TableId id);
 
     String problem(TableId id);
+
+    /// For an available table: how far its rows can be from the time, in words.
+    String mergedStates(TableId id);
 
     /// For the main table of a SQL database.
     StoredCatalog catalog(TableId id, SavedTable table);

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Decides which tables a [Moment] has, and names each that it should have and does not in a [Gap].
-/// Tables without transactions come from the backup or its supplements.
+/// Those that the log does not follow come from the backup or its supplements.
 ///
 /// This is the definition of **restorable**: a moment is so if no gap leaves a table out.
 final class MomentTables {
@@ -91,6 +91,7 @@ final class MomentTables {
             if (!its.isEmpty() && !group(name).equals(CQL))
                 noteOlder(group(name), shown(name), its.getFirst());
         });
+        logged.forEach(this::noteMerged);
         missing.forEach(this::leaveOut);
         // What is left of a database that was yet to be created.
         tables.keySet()
@@ -311,6 +312,15 @@ final class MomentTables {
                     name,
                     "was truncated or rewritten after");
         }
+    }
+
+    private void noteMerged(String name, LoggedTable table) {
+        if (!table.isMerged() || !tables.containsKey(name)) return;
+        gaps.add(
+                new Gap(
+                        group(name),
+                        false,
+                        shown(name) + " has no transactions: " + rows.mergedStates(table.id())));
     }
 
     private void noteOlder(String group, String shown, Manifest save) {

@@ -71,6 +71,15 @@ final class CatalogFeed implements AutoCloseable {
         return feed.cursor().startTime();
     }
 
+    /// The time that the catalog's shard has now.
+    HybridTime present(CapstanClient client) {
+        try (Feed fromNow =
+                client.watch(
+                        keyspace, FeedOptions.DEFAULT.withPrefix(StorageKeys.CATALOG_ENTRIES))) {
+            return fromNow.cursor().startTime();
+        }
+    }
+
     /// All commits up to this time can be [applied][#applyNext].
     HybridTime resolved() {
         return resolved;

@@ -91,7 +91,7 @@ public record FeedPages(CapstanClient client) implements SqlChanges {
             bytes += batch.lines().stream().mapToLong(String::length).sum();
             if (batch.resolved().isPresent())
                 resolved = OptionalLong.of(batch.resolved().get().value());
-            boolean hasMore = resolved.orElse(0) < wanted.snapshot();
+            boolean hasMore = feed.reached().value() < wanted.snapshot();
             long millis = (client.runtime().monotonicNanos() - startNanos) / 1_000_000;
             boolean ends =
                     hasMore

@@ -4,6 +4,10 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.WireReader;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.function.json.JsonConstruction;
 import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.PartitionedKeys;
@@ -12,12 +16,15 @@ import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.KeyFormat;
 import io.capstan.sql.table.RowFormat;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.type.KeyDecoding;
 import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.json.JsonText;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.UUID;
@@ -32,6 +39,7 @@ final class RowEnvelope {
     private final TableDefinition root;
     private final TableDefinition table;
     private final RowFormat format;
+    private final @Nullable RowCells cells;
     private final Bytes prefix;
     final String source;
     private final int[] allPlaces;
@@ -65,12 +73,19 @@ final class RowEnvelope {
                         + ",\"schema\":"
                         + JsonText.quote(schema)
                         + ",\"table\":"
-                        + JsonText.quote(root.name());
+                        + JsonText.quote(root.name())
+                        + (table.hasCells() ? ",\"merged\":true" : "");
+        cells = table.hasCells() ? new RowCells(table) : null;
     }
 
-    /// None for a deferrable key, which one transaction can pass from row to row.
+    /// None for a deferrable key, which one transaction can pass from row to row. Of a deleted row
+    /// an available table keeps only the stored key, so that must give the values.
     static Stream<TableColumn> keyColumns(TableDefinition table) {
         return table.primaryKey().stream()
+                .filter(key ->
+                        !table.hasCells()
+                                || KeyFormat.of(table, key).types().stream()
+                                        .allMatch(KeyDecoding::isExact))
                 .flatMap(key -> key.parts().stream())
                 .map(part -> table.column(part.column()));
     }
@@ -113,6 +128,38 @@ final class RowEnvelope {
                         json(current, allPlaces, hiddenColumns),
                         source,
                         time));
+    }
+
+    /// The state of a row of an available table. Empty for other keys, and for an update that the
+    /// replica has got before its insert.
+    Optional<RowChange> ofMerged(FeedChange change, HybridTime time, IntPredicate hiddenColumns) {
+        Bytes key = CellLayout.sqlKey(change.key());
+        if (!key.startsWith(prefix)) return Optional.empty();
+        Cells merged = Cells.decode(change.row().orElseThrow().value());
+        Optional<@Nullable Object[]> row =
+                Optional.ofNullable(Objects.requireNonNull(cells).row(merged))
+                        .map(value -> format.decode(key, value, allColumns));
+        if (row.isEmpty() && !merged.hasRowDeletion()) return Optional.empty();
+        String shownKey = keyOf(key, Optional.of(keyValues(key)), hiddenColumns);
+        return Optional.of(
+                new RowChange(
+                        row.isEmpty() ? 'd' : change.isFromScan() ? 'r' : 'u',
+                        shownKey,
+                        shownKey,
+                        row.isEmpty() ? shownKey : RowChange.NO_ROW,
+                        json(row, allPlaces, hiddenColumns),
+                        source,
+                        time));
+    }
+
+    private @Nullable Object[] keyValues(Bytes key) {
+        KeyFormat parts = KeyFormat.of(table, table.primaryKey().orElseThrow());
+        var in = new WireReader(key.slice(prefix.length(), key.length()));
+        @Nullable Object[] row = new Object[table.columns().size()];
+        for (int i = 0; i < keyPlaces.length; i++)
+            row[keyPlaces[i]] =
+                    KeyDecoding.read(in, parts.types().get(i), parts.parts().get(i).descending());
+        return row;
     }
 
     /// The stored key of an inheriting table may have columns that the reader must not see.

@@ -3,6 +3,7 @@ package io.capstan.sqlstore.change;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.feed.FeedOptions;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///    no later one is, and the feed ends with `CAP-2103`. So it does if a descendant loses its rows
 ///    or leaves.
 /// 3. A new descendant brings its rows as a first scan, as of the time when it has joined.
+///
+/// An available table gives its merged rows instead, at least once, and without resolved times.
 ///
 /// One thread at a time may use it.
 public final class SqlFeed implements AutoCloseable {
@@ -70,6 +73,9 @@ public final class SqlFeed implements AutoCloseable {
 
     /// A commit of the catalog whose new descendants are not all open yet.
     private Optional<HybridTime> unfinishedCommit = Optional.empty();
+
+    /// Merged rows are dated by the catalog, and later than those of an earlier reader.
+    private final HybridTime earliestDelivery;
 
     private @Nullable End end;
     private boolean hasEnded;
@@ -188,6 +194,7 @@ public final class SqlFeed implements AutoCloseable {
         this.catalog = catalog;
         this.wallMillis = wallMillis;
         first = table;
+        earliestDelivery = table.hasCells() ? catalog.present(client).next() : HybridTime.ZERO;
         lastWithTable = catalog.catalog();
         this.client = client;
         this.options = options;
@@ -281,7 +288,7 @@ public final class SqlFeed implements AutoCloseable {
             Duration timeout, IntPredicate hiddenColumns, LongPredicate memory) {
         if (end != null && hasEnded) throw end.why();
         awaitAnyBatch(timeout);
-        HybridTime latest = HybridTime.ZERO;
+        HybridTime latest = earliestDelivery;
         for (StorageFeed each : storages.values()) latest = HybridTime.max(latest, each.receive());
         if (!knowsCatalogUntil(latest, timeout))
             return new KeyedFeed.Batch(Stream.empty(), Optional.empty());
@@ -294,14 +301,29 @@ public final class SqlFeed implements AutoCloseable {
                 .ifPresent(each ->
                         each.deliverPart(
                                 last, keyedName.isPresent(), hiddenColumns, memory, changes));
-        storages.values()
-                .forEach(each -> each.deliver(last, keyedName.isPresent(), hiddenColumns, changes));
-        HybridTime resolved =
-                storages.values().stream().map(StorageFeed::resolved).reduce(last, HybridTime::min);
+        for (StorageFeed each : storages.values()) {
+            if (hasResolvedTimes())
+                each.deliver(last, keyedName.isPresent(), hiddenColumns, changes);
+            else each.deliverMerged(last, catalog.resolved(), hiddenColumns, changes);
+        }
+        HybridTime resolved = reached();
         hasEnded = resolved.equals(last);
         return new KeyedFeed.Batch(
                 changes.stream().flatMap(change -> change.get().stream()),
-                Optional.of(resolved).filter(time -> time.isAfter(HybridTime.ZERO)));
+                Optional.of(resolved)
+                        .filter(time -> hasResolvedTimes() && time.isAfter(HybridTime.ZERO)));
+    }
+
+    /// False for an available table, of which an absent node may have earlier writes.
+    public boolean hasResolvedTimes() {
+        return !first.hasCells();
+    }
+
+    /// All that the asked replicas held at this time is delivered. Zero during the first scan.
+    HybridTime reached() {
+        return storages.values().stream()
+                .map(StorageFeed::resolved)
+                .reduce(end == null ? HybridTime.MAX : end.time().previous(), HybridTime::min);
     }
 
     private void awaitAnyBatch(Duration timeout) {
@@ -363,14 +385,14 @@ public final class SqlFeed implements AutoCloseable {
     }
 
     private StorageFeed open(SqlCatalog now, TableDefinition table, FeedOptions ofNew, int feeds) {
-        SqlFeedCursor position = unopened.get(table.storage().id());
+
         var feed =
                 new StorageFeed(
                         client,
                         nameOf(table, now),
                         table.storage(),
-                        (position == null ? ofNew : options.withCursor(position.rows()))
-                                .sharedAmong(feeds));
+                        ofNew.sharedAmong(feeds),
+                        Optional.ofNullable(unopened.get(table.storage().id())));
         unopened.remove(feed.storageId);
         return feed;
     }
@@ -424,6 +446,16 @@ public final class SqlFeed implements AutoCloseable {
 
     private Optional<CapstanException> refusal(
             SqlCatalog now, Map<Integer, TableDefinition> tables) {
+        if (first.hasCells())
+            return client.seemsActive(Feature.MERGED_ROW_FEEDS)
+                    ? Optional.empty()
+                    : Optional.of(
+                            CapstanException.refused(
+                                    ErrorCode.FEED_UNSUPPORTED,
+                                    name
+                                            + " is an available table, whose feed needs cluster version "
+                                            + Feature.MERGED_ROW_FEEDS.since()
+                                            + "; run: capstan upgrade finish"));
         Optional<String> why =
                 tables.size() - 1 > MAX_DESCENDANTS
                         ? Optional.of(
@@ -436,7 +468,7 @@ public final class SqlFeed implements AutoCloseable {
                                 .findFirst()
                                 .map(table ->
                                         nameOf(table, now)
-                                                + " has no feed: without transactions its rows and its definitions have no common order; use replication='raft'");
+                                                + " has no feed: it keeps whole rows without transactions; use replication='raft', 'quorum' or 'multi_primary'");
         return why.map(text -> CapstanException.refused(ErrorCode.FEED_UNSUPPORTED, text));
     }
 

@@ -1,10 +1,12 @@
 package io.capstan.sqlstore.change;
 
 import io.capstan.core.feed.FeedCursor;
+import io.capstan.core.feed.FeedSpans;
 import io.capstan.core.request.FeedSpan;
 import io.capstan.core.time.HybridTime;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -12,8 +14,15 @@ import java.util.stream.Stream;
 
 /// The cursor of a table's rows, and their storage id. The keys of a directory table do not show
 /// that id, and a feed must not continue silently in other storage.
-record SqlFeedCursor(int storageId, FeedCursor rows) {
-    private static final Pattern FORM = Pattern.compile("sql(\\d{1,9})\\.(.+)");
+///
+/// @param mergedUntil for an available table: the reader has what one replica of each shard held at
+///   this time, or is scanning since then
+record SqlFeedCursor(int storageId, FeedCursor rows, Optional<HybridTime> mergedUntil) {
+    private static final Pattern FORM = Pattern.compile("sql(\\d{1,9})(?:m(\\d{1,19}))?\\.(.+)");
+
+    SqlFeedCursor(int storageId, FeedCursor rows) {
+        this(storageId, rows, Optional.empty());
+    }
 
     /// A feed's cursor has one for its table, and then one for each descendant.
     static List<SqlFeedCursor> parseAll(String text) {
@@ -29,11 +38,29 @@ record SqlFeedCursor(int storageId, FeedCursor rows) {
         if (!parts.matches())
             throw new IllegalArgumentException("the cursor is not that of a SQL table's feed");
         return new SqlFeedCursor(
-                Integer.parseInt(parts.group(1)), FeedCursor.parse(parts.group(2)));
+                Integer.parseInt(parts.group(1)),
+                FeedCursor.parse(parts.group(3)),
+                Optional.ofNullable(parts.group(2))
+                        .map(time -> new HybridTime(Long.parseLong(time))));
+    }
+
+    SqlFeedCursor movedTo(FeedCursor later) {
+        return new SqlFeedCursor(
+                storageId,
+                later,
+                mergedUntil.map(time -> HybridTime.max(time, FeedSpans.earliest(later.spans()))));
+    }
+
+    SqlFeedCursor notAfter(HybridTime last) {
+        return new SqlFeedCursor(
+                storageId,
+                rows.notAfter(last),
+                mergedUntil.map(time -> HybridTime.min(time, last)));
     }
 
     /// No change that is still to come is earlier.
     HybridTime oldestTime() {
+        if (mergedUntil.isPresent()) return mergedUntil.get();
         return rows.spans().stream()
                 .map(FeedSpan::time)
                 .min(Comparator.naturalOrder())
@@ -42,6 +69,10 @@ record SqlFeedCursor(int storageId, FeedCursor rows) {
 
     @Override
     public String toString() {
-        return "sql" + storageId + "." + rows;
+        return "sql"
+                + storageId
+                + mergedUntil.map(time -> "m" + time.value()).orElse("")
+                + "."
+                + rows;
     }
 }

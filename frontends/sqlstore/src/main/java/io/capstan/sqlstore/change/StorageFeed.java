@@ -6,6 +6,7 @@ import io.capstan.client.net.Feed;
 import io.capstan.core.Bytes;
 import io.capstan.core.feed.FeedBatch;
 import io.capstan.core.feed.FeedOptions;
+import io.capstan.core.feed.FeedSpans;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.shard.KeyRange;
@@ -34,6 +35,10 @@ final class StorageFeed implements AutoCloseable {
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
+    /// A feed of merged rows starts so much earlier, because the nodes date writes by their own
+    /// clocks.
+    private static final long CLOCK_MARGIN_MILLIS = 1_000;
+
     final SqlTableName name;
     final int storageId;
     final NavigableMap<HybridTime, RowEnvelope> definitions = new TreeMap<>();
@@ -41,28 +46,62 @@ final class StorageFeed implements AutoCloseable {
     private final CapstanClient client;
     private final String keyspace;
     private final Feed rows;
+    private final boolean isResumed;
     private SqlFeedCursor delivered;
+    private HybridTime lastMergedBatch = HybridTime.ZERO;
     private HybridTime resolved = HybridTime.ZERO;
     private @Nullable CompletableFuture<FeedBatch> requested;
     private @Nullable Arrival arrival;
     private Optional<String> valueObstacle = Optional.empty();
 
+    /// Continues after the position, or else begins at the start time of the options.
     StorageFeed(
-            CapstanClient client, SqlTableName name, TableStorage storage, FeedOptions options) {
+            CapstanClient client,
+            SqlTableName name,
+            TableStorage storage,
+            FeedOptions options,
+            Optional<SqlFeedCursor> position) {
         this.name = name;
         this.client = client;
         keyspace = storage.keyspace().name();
         storageId = storage.id();
+        isResumed = position.isPresent();
+        // The right to read the past is judged by a cursor's time, so that must be its real one.
+        if (position.filter(its -> its.mergedUntil().isPresent() != storage.keyspace().hasCells())
+                .isPresent()) throw SqlFeed.ended("the cursor is not of " + name);
+        Optional<HybridTime> mergedSince =
+                position.map(SqlFeedCursor::oldestTime)
+                        .or(options::startTime)
+                        .filter(_ -> storage.keyspace().hasCells());
+        FeedOptions ofRows =
+                mergedSince
+                        .map(time ->
+                                options.withKeys(Bytes.EMPTY, Bytes.EMPTY)
+                                        .withoutPrevious()
+                                        .withStartTime(time.plusMillis(-CLOCK_MARGIN_MILLIS)))
+                        .orElseGet(() -> withinStorage(options));
+        try {
+            rows =
+                    client.watch(
+                            keyspace,
+                            position.map(its -> ofRows.withCursor(its.rows())).orElse(ofRows));
+        } catch (CapstanException failure) {
+            throw failure.is(ErrorCode.UNKNOWN_TABLE) ? rowsAreGone() : failure;
+        }
+        delivered = new SqlFeedCursor(storageId, rows.cursor(), mergedSince);
+    }
+
+    private FeedOptions withinStorage(FeedOptions options) {
         Bytes prefix = StorageKeys.prefix(storageId);
         KeyRange keys =
-                PartitionedKeys.formatOf(storage.keyspace().name(), storageId)
+                PartitionedKeys.formatOf(keyspace, storageId)
                         .map(PartitionedKeys::range)
                         .orElse(new KeyRange(prefix, prefix.prefixEnd()));
-        rows =
-                client.watch(
-                        storage.keyspace().name(),
-                        options.withKeys(keys.from(), keys.until()).withPrevious());
-        delivered = new SqlFeedCursor(storageId, rows.cursor());
+        return options.withKeys(keys.from(), keys.until()).withPrevious();
+    }
+
+    private boolean isMerged() {
+        return delivered.mergedUntil().isPresent();
     }
 
     /// Completes when the next batch is there.
@@ -75,7 +114,7 @@ final class StorageFeed implements AutoCloseable {
     HybridTime receive() {
         if (requested == null || !requested.isDone()) return HybridTime.ZERO;
         if (arrival == null)
-            arrival = new Arrival(batchOf(requested), new SqlFeedCursor(storageId, rows.cursor()));
+            arrival = new Arrival(batchOf(requested), delivered.movedTo(rows.cursor()));
         return arrival.batch().changes().stream()
                 .map(FeedChange::time)
                 .reduce(arrival.after().oldestTime(), HybridTime::max);
@@ -88,15 +127,19 @@ final class StorageFeed implements AutoCloseable {
         } catch (CompletionException e) {
             if (!(e.getCause() instanceof CapstanException failure)) throw e;
             if (!failure.is(ErrorCode.FEED_ENDED)) throw failure;
-            throw SqlFeed.ended(
-                    "the rows of "
-                            + name
-                            + " were dropped or renamed, and their last changes may be missing");
+            throw rowsAreGone();
         }
     }
 
+    private CapstanException rowsAreGone() {
+        return SqlFeed.ended(
+                "the rows of "
+                        + name
+                        + " were dropped or renamed, and their last changes may be missing");
+    }
+
     boolean hasLargeValues() {
-        if (arrival == null) return false;
+        if (arrival == null || isMerged()) return false;
         var large = new ChangedValues(keyspace);
         for (FeedChange change : arrival.batch().changes())
             envelopeOf(change).addLargeValues(change, timeOf(change), large);
@@ -181,7 +224,39 @@ final class StorageFeed implements AutoCloseable {
                 changes.add(written(change, datesScan, hiddenColumns, none));
         resolved = arrival.batch().resolved().orElse(resolved);
         definitions.headMap(definitions.floorKey(resolved)).clear();
-        delivered = new SqlFeedCursor(storageId, arrival.after().rows().notAfter(last));
+        pass(arrival, last);
+    }
+
+    /// [#deliver] for an available table. Its rows have the newest definition, and the time up to
+    /// which the catalog is `known`: a late write changes a row, but not the time of its newest
+    /// write.
+    void deliverMerged(
+            HybridTime last,
+            HybridTime known,
+            IntPredicate hiddenColumns,
+            List<Supplier<Optional<RowChange>>> changes) {
+        if (arrival == null) return;
+        definitions.headMap(definitions.lastKey()).clear();
+        RowEnvelope envelope = definitions.lastEntry().getValue();
+        HybridTime time = HybridTime.min(last, HybridTime.max(known, lastMergedBatch.next()));
+        lastMergedBatch = time;
+        for (FeedChange change : arrival.batch().changes()) {
+            // Whoever resumes a scan may have got the row before it was deleted.
+            boolean needsDeletion = isResumed || !change.isFromScan();
+            if (!change.time().isAfter(last))
+                changes.add(() ->
+                        envelope.ofMerged(change, time, hiddenColumns)
+                                .filter(row -> needsDeletion || row.op() != 'd'));
+        }
+        // No later time is left for a further batch.
+        if (time.equals(last)) resolved = last;
+        else if (!FeedSpans.needScan(arrival.after().rows().spans()))
+            resolved = FeedSpans.earliest(arrival.after().rows().spans());
+        pass(arrival, last);
+    }
+
+    private void pass(Arrival taken, HybridTime last) {
+        delivered = taken.after().notAfter(last);
         arrival = null;
         requested = null;
     }

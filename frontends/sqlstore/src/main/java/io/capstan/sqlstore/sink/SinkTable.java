@@ -178,7 +178,7 @@ final class SinkTable implements AutoCloseable {
     }
 
     boolean isBehind(long millis) {
-        return feed != null && client.runtime().wallMillis() - resolved.millis() > millis;
+        return feed != null && client.runtime().wallMillis() - feed.oldestTime().millis() > millis;
     }
 
     /// Empty unless the resolved time has risen since the last call.

@@ -217,8 +217,7 @@ final class CellDifference {
                             column.name())
                     .withHint("Set it to 0.");
         cells.add(
-                Cell.increment(
-                        column.number(), (Long) to - (from == null ? 0 : (Long) from), insertedAt));
+                Cell.increment(column.number(), Counters.difference(column, from, to), insertedAt));
     }
 
     /// A removal has the timestamp of the member that it has seen, so a later addition stays.

@@ -2,8 +2,10 @@ package io.capstan.sql.cell;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyHash;
+import io.capstan.core.shard.Partitioning;
 import io.capstan.kernel.cell.CellKeys;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
@@ -11,12 +13,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// Where SQL's keys are in a keyspace of cells. A stored key is SQL's after a header.
 ///
 /// A row of a hashed table is a partition, whose token is the hash of its key. An index, or the
-/// rows of a range table, are one partition, and so in order.
+/// rows of a range table, are one partition, and so in order. So are the rows with one
+/// [HashedPrefix].
 public final class CellLayout {
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
@@ -24,7 +28,32 @@ public final class CellLayout {
 
     /// `key` begins with a storage id of the table.
     public static Bytes storedKey(TableDefinition table, Bytes key) {
-        return isOrdered(table, key) ? inPartition(key) : head(KeyHash.of(key), key);
+        if (isOrdered(table, key)) return inPartition(KeyHash.of(storageOf(key)), key);
+        Bytes prefix = HashedPrefix.of(table, key).orElse(null);
+        return prefix == null ? head(KeyHash.of(key), key) : inPartition(KeyHash.of(prefix), key);
+    }
+
+    /// Scans return the rows of any table in the order of their routing keys.
+    public static Bytes routingKey(TableDefinition table, Bytes key) {
+        if (table.storage().keyspace().ordered()) return key;
+        return hashOfPrefix(HashedPrefix.of(table, key).orElse(key)).concat(key);
+    }
+
+    /// The same scan of rows, with the bounds of their routing keys.
+    public static KvScan withRoutingKeys(TableDefinition table, KvScan scan) {
+        if (table.storage().keyspace().ordered()) return scan;
+        Optional<Bytes> hash =
+                HashedPrefix.ofRange(table, scan.from(), scan.to()).map(CellLayout::hashOfPrefix);
+        return new KvScan(
+                scan.keyspace(),
+                hash.map(its -> its.concat(scan.from())).orElse(Bytes.EMPTY),
+                hash.map(its -> its.concat(scan.to())).orElse(Bytes.EMPTY),
+                scan.limit(),
+                scan.continuation());
+    }
+
+    private static Bytes hashOfPrefix(Bytes prefix) {
+        return Bytes.ofLong(KeyHash.of(prefix));
     }
 
     public static Bytes sqlKey(Bytes stored) {
@@ -50,9 +79,12 @@ public final class CellLayout {
         return CellKeys.head(hash ^ Long.MIN_VALUE, partition);
     }
 
-    private static Bytes inPartition(Bytes key) {
-        Bytes prefix = key.slice(0, StorageKeys.PREFIX_BYTES);
-        return head(KeyHash.of(prefix), prefix).concat(key.slice(prefix.length(), key.length()));
+    private static Bytes storageOf(Bytes key) {
+        return key.slice(0, StorageKeys.PREFIX_BYTES);
+    }
+
+    private static Bytes inPartition(long hash, Bytes key) {
+        return head(hash, storageOf(key)).concat(key.slice(StorageKeys.PREFIX_BYTES, key.length()));
     }
 
     private static Bytes hashOf(Bytes position) {
@@ -62,7 +94,12 @@ public final class CellLayout {
     /// A page within one storage id, with SQL's keys and encoded cells. Its continuation is the
     /// first routing key that it has not read.
     public static KvPage scan(TableDefinition table, KvScan scan, Function<KvScan, KvPage> stored) {
-        KvPage page = isOrdered(table, scan.from()) ? inOrder(scan, stored) : byHash(scan, stored);
+        KvPage page =
+                isOrdered(table, scan.from())
+                        ? inOrder(storageOf(scan.from()), Bytes.EMPTY, scan, stored)
+                        : HashedPrefix.ofRange(table, scan.from(), scan.to())
+                                .map(prefix -> inOrder(prefix, hashOfPrefix(prefix), scan, stored))
+                                .orElseGet(() -> byHash(table, scan, stored));
         List<KvPage.Entry> rows = new ArrayList<>();
         for (KvPage.Entry row : page.entries())
             if (includes(scan, sqlKey(row.key())))
@@ -75,13 +112,19 @@ public final class CellLayout {
                 && (scan.to().isEmpty() || key.compareTo(scan.to()) < 0);
     }
 
-    private static KvPage inOrder(KvScan scan, Function<KvScan, KvPage> stored) {
-        Bytes prefix = scan.from().slice(0, StorageKeys.PREFIX_BYTES);
-        Bytes from = inPartition(Objects.requireNonNullElse(scan.continuation(), scan.from()));
+    /// Reads keys with one hashed `prefix`. Their routing keys have `header` before them.
+    private static KvPage inOrder(
+            Bytes prefix, Bytes header, KvScan scan, Function<KvScan, KvPage> stored) {
+        long hash = KeyHash.of(prefix);
+        Bytes rest = scan.continuation();
+        Bytes from =
+                inPartition(
+                        hash,
+                        rest == null ? scan.from() : rest.slice(header.length(), rest.length()));
         Bytes to =
                 scan.to().startsWith(prefix)
-                        ? inPartition(scan.to())
-                        : inPartition(prefix).prefixEnd();
+                        ? inPartition(hash, scan.to())
+                        : inPartition(hash, prefix).prefixEnd();
         if (from.compareTo(to) >= 0) return new KvPage(List.of(), null);
         KvScan wide = KvScan.widened(scan.keyspace(), from, to, scan.limit());
         Bytes after = null;
@@ -93,14 +136,20 @@ public final class CellLayout {
             after = page.continuation();
             if (after == null || after.compareTo(to) >= 0) return new KvPage(page.entries(), null);
             if (after.compareTo(from) >= 0)
-                return new KvPage(page.entries(), sqlKey(after).concat(ZERO));
+                return new KvPage(page.entries(), header.concat(sqlKey(after)).concat(ZERO));
         }
     }
 
-    /// A page ends between two hashes, where both kinds of keys have the same order. It leaps over
-    /// the partitions of indexes.
-    private static KvPage byHash(KvScan scan, Function<KvScan, KvPage> stored) {
-        Bytes start = hashOf(Objects.requireNonNullElse(scan.continuation(), Bytes.EMPTY));
+    /// A page ends between two hashes, where both kinds of keys have the same order, or among the
+    /// rows of a [HashedPrefix]. It leaps over the partitions of indexes.
+    private static KvPage byHash(
+            TableDefinition table, KvScan scan, Function<KvScan, KvPage> stored) {
+        boolean hasPrefixes = !MergedColumns.hashedIn(table).isEmpty();
+        Bytes rest = Objects.requireNonNullElse(scan.continuation(), Bytes.EMPTY);
+        Bytes start =
+                hasPrefixes && rest.length() > Long.BYTES
+                        ? inPartition(rest.longAt(0), Partitioning.HASH.key(rest))
+                        : hashOf(rest);
         List<KvPage.Entry> rows = new ArrayList<>();
         for (Bytes from = start; ; ) {
             KvPage page =
@@ -110,6 +159,10 @@ public final class CellLayout {
             Bytes last = page.continuation();
             if (last == null) return new KvPage(rows, null);
             Bytes end = hashOf(last);
+            if (hasPrefixes
+                    && CellKeys.isKey(last)
+                    && sqlKey(last).startsWith(storageOf(scan.from())))
+                return new KvPage(rows, end.concat(sqlKey(last)).concat(ZERO));
             if (end.compareTo(start) > 0) {
                 rows.removeIf(row -> row.key().compareTo(end) >= 0);
                 return new KvPage(rows, end);

@@ -2,10 +2,18 @@ package io.capstan.sql.cell;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
+import io.capstan.kernel.cell.Amounts;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.ValueEncoding;
+import io.capstan.sql.type.Values;
+import io.capstan.sql.type.number.Numerics;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -22,28 +30,53 @@ final class Counters {
         return totals.isEmpty() ? field : field.concat(Cells.of(totals).encode());
     }
 
-    /// Concurrent increments can pass the end of the type. An error would make the row unreadable.
-    static long sum(SqlType type, @Nullable ColumnValue assigned, List<Cell> totals) {
-        long sum = 0;
+    static Bytes difference(TableColumn column, @Nullable Object from, Object to) {
+        if (to instanceof Long integer)
+            return Bytes.ofLong(integer - (from == null ? 0 : (Long) from));
+        if (Numerics.subtract((Number) to, from == null ? BigDecimal.ZERO : (Number) from)
+                instanceof BigDecimal amount) return Amounts.of(amount);
+        throw SqlErrors.of(
+                        SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+                        "counter \"%s\" cannot count to or from NaN or infinity",
+                        column.name())
+                .withHint("Assign a constant, in a table with updates = 'assigned'.");
+    }
+
+    static Object sum(SqlType type, @Nullable ColumnValue assigned, List<Cell> totals) {
+        BigDecimal sum = BigDecimal.ZERO;
         Cells replaced = Cells.NONE;
         if (assigned != null) {
             var in = new WireReader(Objects.requireNonNull(assigned.content()));
-            if (ValueEncoding.read(in, type) instanceof Long first) sum = first;
+            Object first = ValueEncoding.read(in, type);
+            if (first instanceof Double notFinite) return notFinite;
+            if (first != null)
+                sum =
+                        first instanceof Long integer
+                                ? BigDecimal.valueOf(integer)
+                                : (BigDecimal) first;
             if (in.remaining() > 0) replaced = Cells.decode(in.raw(in.remaining()));
         }
         for (Cell total : totals)
-            sum += gain(replaced.find(total.column(), total.element()), total);
-        if (type.equals(SqlType.INT2)) return Math.clamp(sum, Short.MIN_VALUE, Short.MAX_VALUE);
+            sum = sum.add(gain(replaced.find(total.column(), total.element()), total));
+        return within(type, sum);
+    }
+
+    /// Concurrent increments can pass the end of the type. An error would make the row unreadable.
+    private static Object within(SqlType type, BigDecimal sum) {
+        if (type.kind() == TypeKind.NUMERIC) return Values.clamp(type, sum);
+        long integer = sum.longValue();
+        if (type.equals(SqlType.INT2))
+            return (long) Math.clamp(integer, Short.MIN_VALUE, Short.MAX_VALUE);
         return type.equals(SqlType.INT4)
-                ? Math.clamp(sum, Integer.MIN_VALUE, Integer.MAX_VALUE)
-                : sum;
+                ? Math.clamp(integer, Integer.MIN_VALUE, Integer.MAX_VALUE)
+                : integer;
     }
 
     /// A replica may have the assignment before the increments that it has read.
-    private static long gain(@Nullable Cell replaced, Cell total) {
-        if (replaced == null) return total.value().longAt(0);
+    private static BigDecimal gain(@Nullable Cell replaced, Cell total) {
+        if (replaced == null) return Amounts.read(total.value());
         return total.timestamp() > replaced.timestamp()
-                ? total.value().longAt(0) - replaced.value().longAt(0)
-                : 0;
+                ? Amounts.read(total.value()).subtract(Amounts.read(replaced.value()))
+                : BigDecimal.ZERO;
     }
 }

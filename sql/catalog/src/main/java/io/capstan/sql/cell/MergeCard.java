@@ -19,6 +19,8 @@ public final class MergeCard {
                 + updates(UpdateRule.of(table))
                 + "\n  except      "
                 + String.join("; ", exceptions(table))
+                + "\n  beware      "
+                + String.join("; ", cautions(table))
                 + "\n  conflicts   capstan_conflicts() lists the lost values, from cluster version 15";
     }
 
@@ -33,11 +35,25 @@ public final class MergeCard {
         };
     }
 
+    private static List<String> cautions(TableDefinition table) {
+        List<String> all = new ArrayList<>();
+        all.add("an ORM's version column protects nothing");
+        all.add("triggers and row security see no merged rows, and need the tables that they read");
+        all.add(
+                "a search by an index can miss or repeat a row that changes meanwhile, or whose entry went with a lost disk, until REINDEX");
+        all.add("a backup can hold a part of a transaction, and lacks the writes of absent nodes");
+        if (!MergedColumns.of(table).counters().isEmpty())
+            all.add(
+                    "a counter that concurrent increments take past the end of its type shows that end, but bigint wraps around");
+        return all;
+    }
+
     private static List<String> exceptions(TableDefinition table) {
         List<String> all = new ArrayList<>();
         all.add("statements that both find no row both insert, with the values of their INSERT");
         all.add(
                 "a value that is computed from the row can lose an update, unless it is a counter or set");
+        all.add("an upsert that finds its row can lose to any concurrent DELETE");
         MergedColumns merged = MergedColumns.of(table);
         if (!merged.sets().isEmpty()) all.add("a set gets the members of both writes");
         if (!merged.counters().isEmpty() && UpdateRule.of(table) != UpdateRule.ASSIGNED)

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// | a counter | its assigned value in that form, and an element for each total |
 /// | a set | NULL or the empty array in that form, and an element for each member |
 public final class RowCells {
+    /// The timestamps of a load count its steps. As nanoseconds these would be in the first hour of
+    /// 1970.
+    private static final long MAX_LOAD_TIMESTAMP = 1L << 40;
 
     private final TableDefinition table;
     private final MergedColumns merged;
@@ -100,6 +103,11 @@ public final class RowCells {
         long newest = 0;
         for (Cell cell : cells.all()) newest = Math.max(newest, ColumnValue.timestampOf(cell));
         return newest;
+    }
+
+    /// Whether nothing but a [load][#replacing] has written them.
+    public static boolean areOnlyLoaded(Cells cells) {
+        return newestTimestamp(cells) <= MAX_LOAD_TIMESTAMP;
     }
 
     /// The row in the format of other tables; null if it does not exist.

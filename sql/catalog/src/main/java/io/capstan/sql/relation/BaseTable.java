@@ -23,6 +23,12 @@ public non-sealed interface BaseTable extends Relation {
         return false;
     }
 
+    /// Its primary index can be scanned once so many of its columns are fixed, although it is not
+    /// ordered; 0 if never.
+    default int hashedColumns() {
+        return 0;
+    }
+
     /// Whether its shards can run programs on its rows.
     default boolean acceptsPrograms() {
         return false;

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The numbers of the columns that a table's options `counters` and `sets` name.
-public record MergedColumns(List<Integer> counters, List<Integer> sets) {
+/// The numbers of the columns that a table's options `counters`, `sets` and `hash_by` name.
+public record MergedColumns(List<Integer> counters, List<Integer> sets, List<Integer> hashed) {
+    public static final String HASH_BY = "hash_by";
     private static final String COUNTERS = "counters";
     private static final String SETS = "sets";
     private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")++)\"|[^,\\s]+");
@@ -20,12 +21,16 @@ public record MergedColumns(List<Integer> counters, List<Integer> sets) {
     }
 
     public static boolean namesColumns(String name) {
-        return name.equals(COUNTERS) || name.equals(SETS);
+        return name.equals(COUNTERS) || name.equals(SETS) || name.equals(HASH_BY);
     }
 
     /// Fails if an option names a column that the table lacks.
     public static MergedColumns of(TableDefinition table) {
-        return new MergedColumns(numbers(table, COUNTERS), numbers(table, SETS));
+        return new MergedColumns(numbers(table, COUNTERS), numbers(table, SETS), hashedIn(table));
+    }
+
+    public static List<Integer> hashedIn(TableDefinition table) {
+        return table.hasCells() ? numbers(table, HASH_BY) : List.of();
     }
 
     public boolean contains(int column) {
@@ -38,7 +43,14 @@ public record MergedColumns(List<Integer> counters, List<Integer> sets) {
         List<String> options = new ArrayList<>();
         for (String option : storage.options()) {
             String name = option.split("=", 2)[0];
-            String columns = names(table, name.equals(COUNTERS) ? counters : sets);
+            String columns =
+                    names(
+                            table,
+                            switch (name) {
+                                case COUNTERS -> counters;
+                                case SETS -> sets;
+                                default -> hashed;
+                            });
             if (!namesColumns(name)) options.add(option);
             else if (!columns.isEmpty()) options.add(name + "=" + columns);
         }

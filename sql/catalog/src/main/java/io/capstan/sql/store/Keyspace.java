@@ -2,9 +2,9 @@ package io.capstan.sql.store;
 
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.shard.Partitioning;
-import io.capstan.core.version.ConflictRule;
 
 /// A key-value table.
 ///
@@ -44,9 +44,6 @@ public record Keyspace(
                 policy.has(Trait.TRANSACTIONS),
                 policy.supportsConditions(),
                 GatewayTables.gatewayOf(name, policy.keepsPrefixes()).isPresent(),
-                name.startsWith("sql.")
-                        && policy.quorum()
-                                .filter(its -> its.conflict() == ConflictRule.CELLS)
-                                .isPresent());
+                FeedSupport.isAvailableSqlTable(name, policy));
     }
 }

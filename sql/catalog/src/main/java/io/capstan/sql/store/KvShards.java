@@ -30,6 +30,9 @@ public interface KvShards {
     /// An estimate of what one replica of these ranges takes on disk; empty if it is unknown.
     OptionalLong bytes(String keyspace, List<KeyRange> ranges);
 
+    /// Gives a table's next keyspace the rate limits of its present one.
+    default void copyRateLimits(String from, String to) {}
+
     Placement placement(String keyspace);
 
     /// Changes options of the keyspace's placement. Its replicas move later.

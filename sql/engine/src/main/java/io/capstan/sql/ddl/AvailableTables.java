@@ -1,7 +1,9 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.format.Feature;
 import io.capstan.core.locality.Placement;
 import io.capstan.sql.cell.CellIndex;
+import io.capstan.sql.cell.HashedPrefix;
 import io.capstan.sql.cell.MergeCard;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
@@ -18,6 +20,7 @@ import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.table.transaction.AvailableStorage;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,13 +39,17 @@ record AvailableTables(SchemaEdit edit) {
                                 + " \""
                                 + index.name()
                                 + "\" needs one order of all writes");
+        HashedPrefix.obstacle(table).ifPresent(found::add);
         MergedColumns merged = MergedColumns.of(table);
         for (TableColumn column : table.columns()) {
             SqlType type = column.type();
             if (merged.counters().contains(column.number())
-                    && !List.of(SqlType.INT2, SqlType.INT4, SqlType.INT8).contains(type))
+                    && !List.of(SqlType.INT2, SqlType.INT4, SqlType.INT8).contains(type)
+                    && !isNumeric(type))
                 found.add(
-                        "counter \"" + column.name() + "\" must be a smallint, integer or bigint");
+                        "counter \""
+                                + column.name()
+                                + "\" must be a smallint, integer, bigint or numeric");
             if (merged.sets().contains(column.number())
                     && (type.isDomain()
                             || !type.isArray()
@@ -61,6 +68,10 @@ record AvailableTables(SchemaEdit edit) {
                                                 + "\""));
         }
         return found;
+    }
+
+    private static boolean isNumeric(SqlType type) {
+        return type.kind() == TypeKind.NUMERIC && !type.isDomain();
     }
 
     private static List<String> usesOf(TableDefinition table, TableColumn column) {
@@ -101,6 +112,11 @@ record AvailableTables(SchemaEdit edit) {
             if (now.primaryKey().isEmpty())
                 throw SqlException.unsupported(
                         "a table with neither transactions nor a primary key");
+            if (MergedColumns.of(now).counters().stream()
+                    .anyMatch(number -> isNumeric(now.column(number).type())))
+                edit.database()
+                        .store()
+                        .require(Feature.DECIMAL_COUNTERS, "a counter of type numeric");
             String card = MergeCard.linesOf(now);
             if (old == null || !card.equals(MergeCard.linesOf(old)))
                 edit.notice(Notice.of("concurrent writes to " + now.name() + card));
@@ -154,6 +170,10 @@ record AvailableTables(SchemaEdit edit) {
                                 PolicyAlteration.asText(options),
                                 table.name(),
                                 _ -> {});
+        edit.database()
+                .store()
+                .shards()
+                .copyRateLimits(old.keyspace().name(), created.keyspace().name());
         return edit.withNewStorage(
                 table.withStorage(
                         new TableStorage(created.keyspace(), created.id(), old.options())));

@@ -3,6 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.SqlCatalog;
@@ -133,7 +134,21 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                     "it is hashed, so queries use only its unique indexes; SET (partitioning = 'range') lets them use all");
         if (from.ordered() && !to.ordered())
             warn(
-                    "its rows are no longer stored in order, so a query for a range of keys reads all of them");
+                    "its rows are no longer stored in order, so a query for a range of keys reads all of them"
+                            + hashAdvice());
+    }
+
+    private String hashAdvice() {
+        if (!MergedColumns.hashedIn(table.withStorage(target)).isEmpty())
+            return ", unless it has values for the columns of hash_by";
+        List<Integer> key = table.primaryKey().map(IndexDefinition::columns).orElse(List.of());
+        if (!target.keyspace().hasCells() || key.size() < 2) return "";
+        String first = Identifiers.quote(table.column(key.getFirst()).name());
+        return "; so does one by "
+                + first
+                + " alone, unless you SET (hash_by = '"
+                + first.replace("'", "''")
+                + "')";
     }
 
     private boolean keepsWholeRows() {
@@ -144,7 +159,9 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
     private String mergeOptions() {
         return table.storage().options().stream()
                 .map(option -> option.split("=", 2))
-                .filter(parts -> MergedColumns.namesColumns(parts[0]))
+                .filter(parts ->
+                        MergedColumns.namesColumns(parts[0])
+                                && !parts[0].equals(MergedColumns.HASH_BY))
                 .map(parts -> parts[0] + " = '" + parts[1].replace("'", "''") + "'")
                 .collect(Collectors.joining(", "));
     }

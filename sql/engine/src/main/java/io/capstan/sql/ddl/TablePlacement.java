@@ -46,6 +46,10 @@ record TablePlacement(SchemaEdit edit) {
         boolean namesRule = UpdateRule.in(texts) != UpdateRule.EARLIER;
         if (namesRule)
             edit.database().store().require(Feature.CONCURRENT_VALUES, "the option updates");
+        boolean namesPrefix =
+                texts.stream().anyMatch(text -> text.startsWith(MergedColumns.HASH_BY + "="));
+        if (namesPrefix)
+            edit.database().store().require(Feature.HASHED_KEY_PREFIXES, "the option hash_by");
         if (keyspace.hasCells()
                 || texts.stream()
                         .noneMatch(text ->
@@ -54,7 +58,11 @@ record TablePlacement(SchemaEdit edit) {
         edit.database().store().require(Feature.SQL_CELLS, "a counter or set");
         throw new SqlException(
                         SqlState.INVALID_PARAMETER_VALUE,
-                        (namesRule ? "the option updates needs" : "counters and sets need")
+                        (namesRule
+                                        ? "the option updates needs"
+                                        : namesPrefix
+                                                ? "the option hash_by needs"
+                                                : "counters and sets need")
                                 + " a table whose rows merge by column")
                 .withHint(
                         "Use replication='multi_primary' or 'quorum', without ttl, sloppy, conditional or consistency='linearizable'.");

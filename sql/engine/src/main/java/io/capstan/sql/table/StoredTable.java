@@ -30,6 +30,7 @@ import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MaterializedQuery;
+import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -383,6 +384,11 @@ public final class StoredTable
                         "materialized view \"%s\" has not been populated",
                         name())
                 .withHint("Use the REFRESH MATERIALIZED VIEW command.");
+    }
+
+    @Override
+    public int hashedColumns() {
+        return MergedColumns.hashedIn(definition).size();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.transaction.KeyRanges;
+import io.capstan.sql.cell.HashedPrefix;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.ProgramOutput;
@@ -35,6 +36,9 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -130,17 +134,33 @@ record StoredTableReader(
             Index index, List<KeyRange> wholeKeys, BitSet columns, int expectedRows) {
         List<KeyRange> keys = new ArrayList<>();
         for (KeyRange range : wholeKeys) keys.add(ShortenedKeys.widen(range.from(), range.until()));
+        Optional<List<KeyRange>> inOrder =
+                table.hashedColumns() == 0 ? Optional.empty() : byHashedPrefix(keys);
         int openParts =
                 Math.clamp(memory.freeBytes() / FREE_BYTES_PER_PART, 1, RangeScan.MAX_OPEN_PARTS);
         return new RangeScan(
                 store.forPlan(!index.primary() && !table.covers(index, columns)),
                 new RangeScan.Request(
-                        table.keyspaceOf(index.primary()),
-                        KeyRanges.union(keys),
+                        table.keyspaceOf(index.primary() && inOrder.isEmpty()),
+                        inOrder.isPresent() ? inOrder.get() : KeyRanges.union(keys),
                         index.backward(),
                         expectedRows,
                         openParts,
                         pushdown));
+    }
+
+    /// The union of the ranges, which can be read in order like those of an index; empty if one has
+    /// several prefixes. Those of the prefixes 7 and 8 touch, but stay apart.
+    private Optional<List<KeyRange>> byHashedPrefix(List<KeyRange> ranges) {
+        SortedMap<Bytes, List<KeyRange>> byPrefix = new TreeMap<>();
+        for (KeyRange range : ranges) {
+            Optional<Bytes> prefix =
+                    HashedPrefix.ofRange(table.definition(), range.from(), range.until());
+            if (prefix.isEmpty()) return Optional.empty();
+            byPrefix.computeIfAbsent(prefix.get(), _ -> new ArrayList<>()).add(range);
+        }
+        return Optional.of(
+                byPrefix.values().stream().flatMap(its -> KeyRanges.union(its).stream()).toList());
     }
 
     /// The answers that are on their way are taken to be as large as this one.
@@ -272,7 +292,7 @@ record StoredTableReader(
         List<KvShards.Shard> shards = ((TableContext) context).shardsOf(keyspace);
         return new StoredTableReader(
                 table,
-                new CountedRows(store, keyspace, shards, traffic),
+                new CountedRows(store, table.definition(), shards, traffic),
                 fetchSize,
                 memory,
                 pushdown,

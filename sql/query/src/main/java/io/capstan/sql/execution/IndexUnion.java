@@ -1,5 +1,7 @@
 package io.capstan.sql.execution;
 
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
@@ -33,6 +35,9 @@ public sealed interface IndexUnion extends Operator {
         /// With more ranges, the whole index is read.
         private static final int MAX_RANGES = 20_000;
 
+        /// A hashed index as a whole has no order, so there more ranges are an error.
+        private static final int MAX_HASHED_RANGES = 250_000;
+
         @Override
         public Cursor newCursor(Execution execution, int demand) {
             return Objects.requireNonNull(Pushdown.cursorOf(this, execution, demand));
@@ -41,9 +46,16 @@ public sealed interface IndexUnion extends Operator {
         @Override
         public Supplier<@Nullable ScanPages> ranges(Execution execution, int demand) {
             List<IndexRange> ranges = new ArrayList<>();
+            int most = index().ordered() ? MAX_RANGES : MAX_HASHED_RANGES;
             boolean fit =
-                    scans.stream()
-                            .allMatch(scan -> scan.addRangesTo(ranges, MAX_RANGES, execution));
+                    scans.stream().allMatch(scan -> scan.addRangesTo(ranges, most, execution));
+            if (!fit && !index().ordered())
+                throw SqlErrors.of(
+                                SqlState.PROGRAM_LIMIT_EXCEEDED,
+                                "an OR can name at most %s ranges of the hashed key \"%s\"",
+                                most,
+                                index().name())
+                        .withHint("Pass fewer values at a time.");
             return new RangesOfTable(
                             table(), index(), fit ? ranges : List.of(IndexRange.ALL), List.of())
                     .ranges(execution, demand);

@@ -131,6 +131,13 @@ final class IndexMatch {
         return !prefix.isEmpty() || lower != null || upper != null || !proof.isEmpty();
     }
 
+    /// Whether the selected entries can be read in the order of the index.
+    boolean isScannable() {
+        if (index.ordered()) return true;
+        int hashed = source.table().hashedColumns();
+        return index.primary() && hashed > 0 && prefix.size() >= hashed;
+    }
+
     boolean readsAll() {
         return selecting.isEmpty();
     }

@@ -46,7 +46,7 @@ record OrPlanner(
     /// The conditions of one alternative, alone and together with those outside its OR.
     private record Alternative(List<Conjunct> own, List<Conjunct> all) {
         boolean narrows(IndexMatch match) {
-            return (match.isLookup() || match.index.ordered())
+            return (match.isLookup() || match.isScannable())
                     && !(Collections.disjoint(own, match.matched)
                             && Collections.disjoint(own, match.proof));
         }

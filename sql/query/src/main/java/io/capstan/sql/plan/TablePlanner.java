@@ -80,11 +80,11 @@ final class TablePlanner {
         for (IndexMatch match : matches) {
 
             if (match.isLookup()) candidates.add(lookup(match));
-            else if (!match.index.ordered()) continue;
+            else if (!match.isScannable()) continue;
             else if (!match.readsAll() || hasUsefulOrder(match, joinSlots))
                 candidates.addAll(withBatch(match, scan(match, tableRows)));
             hasCondition |= match.restricts();
-            if (match.index.ordered() && !goal.order().isEmpty() && !match.provides(goal.order())) {
+            if (match.isScannable() && !goal.order().isEmpty() && !match.provides(goal.order())) {
                 IndexMatch backward = match.reversed(conditions);
                 if (backward.provides(goal.order()))
                     candidates.add(
@@ -196,7 +196,7 @@ final class TablePlanner {
 
     /// The keys are evaluated ahead of their time, so they must be values that cannot fail.
     private @Nullable HashMatch batchKeys(IndexMatch match) {
-        if (!match.index.ordered()
+        if (!match.isScannable()
                 || match.exact.stream().allMatch(condition -> condition.isLocalTo(source)))
             return null;
         var keys = new HashMatch(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());

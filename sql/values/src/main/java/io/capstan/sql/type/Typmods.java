@@ -7,6 +7,7 @@ import io.capstan.sql.type.number.Numerics;
 import io.capstan.sql.type.time.DateTimes;
 import io.capstan.sql.type.time.Interval;
 import io.capstan.sql.type.time.IntervalFields;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -149,6 +150,15 @@ final class Typmods {
                             + " and "
                             + MAX_PRECISION);
         return ((precision << 16) | (scale & ((1 << SCALE_BITS) - 1))) + OFFSET;
+    }
+
+    static BigDecimal clamp(int typmod, BigDecimal number) {
+        BigDecimal end =
+                BigDecimal.TEN
+                        .pow(precision(typmod))
+                        .subtract(BigDecimal.ONE)
+                        .movePointLeft(scale(typmod));
+        return number.min(end).max(end.negate());
     }
 
     private static int precision(int typmod) {

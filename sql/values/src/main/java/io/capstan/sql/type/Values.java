@@ -201,4 +201,9 @@ public final class Values {
         }
         return 0;
     }
+
+    /// The number, or the end of a `numeric` type that it exceeds.
+    public static BigDecimal clamp(SqlType type, BigDecimal number) {
+        return type.typmod() == SqlType.NO_TYPMOD ? number : Typmods.clamp(type.typmod(), number);
+    }
 }

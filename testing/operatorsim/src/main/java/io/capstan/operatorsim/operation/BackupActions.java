@@ -2,6 +2,7 @@ package io.capstan.operatorsim.operation;
 
 import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.cluster.SavedUsers;
+import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.UndoPoint;
 import io.capstan.backup.format.DataFile;
@@ -14,6 +15,7 @@ import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.job.Undo;
+import io.capstan.backup.log.LogRecorder;
 import io.capstan.backup.log.Moment;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.catalog.ClusterSettings;
@@ -480,7 +482,9 @@ public final class BackupActions {
         // time.
         boolean writes = subject.kind.promise() != Kind.Promise.NONE;
         if (writes) moveOn();
-        if (hasTransactions()) from = threads.nowMillis();
+        long version = cluster.call(process -> Snapshot.clusterVersion(process.client()));
+        if (subject.tables().stream().allMatch(table -> LogRecorder.follows(table, version)))
+            from = threads.nowMillis();
         continuous.awaitRestorable(threads.nowMillis());
         if (writes) moveOn();
         Moment moment = continuous.lastMoment();

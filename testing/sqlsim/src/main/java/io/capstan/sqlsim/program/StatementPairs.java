@@ -79,7 +79,7 @@ public final class StatementPairs implements Program {
     @Override
     public List<String> schema() {
         return List.of(
-                "CREATE TABLE pairs (id bigint PRIMARY KEY, a bigint, b bigint, n bigint) WITH (updates = assigned, counters = n, shards = 2, replication = "
+                "CREATE TABLE pairs (id bigint PRIMARY KEY, a bigint, b bigint, n numeric) WITH (updates = assigned, hash_by = id, counters = n, shards = 2, replication = "
                         + run.availableReplication()
                         + ")",
                 "CREATE INDEX ON pairs (a)",

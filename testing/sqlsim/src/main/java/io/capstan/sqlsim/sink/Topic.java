@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 /// Laws
 /// 1. No message of a run follows one of a later run.
 /// 2. A change is later than all earlier ones of its key, unless it repeats one.
-/// 3. An update's `before` is the `after` of the change before it, so none is left out.
+/// 3. An update's `before` is the `after` of the change before it, so none is left out. Merged rows
+///    may skip states.
 /// 4. No change follows a resolved time that covers it.
 public final class Topic {
     private final Consumer<String> onViolation;
@@ -55,7 +56,8 @@ public final class Topic {
                 versions.computeIfAbsent(message.key(), _ -> new TreeMap<>());
         if (known.containsKey(time)) return SinkMark.SINK_REPEATED;
         require(known.higherKey(time) == null, "a later change has come before", message);
-        if (member(value, "before") instanceof Json.Obj before)
+        if (member(value, "before") instanceof Json.Obj before
+                && ((Json.Obj) member(value, "source")).get("merged") == null)
             require(
                     !known.isEmpty()
                             && known.lastEntry().getValue() instanceof Json.Obj last

@@ -119,9 +119,9 @@ final class AvailableRows implements RowStore {
         SortedMap<Bytes, RowEdit> rows = new TreeMap<>();
         for (KvPage.Entry row : page.entries())
             rows.put(
-                    HeldRows.place(table, row.key()),
+                    CellLayout.routingKey(table, row.key()),
                     remember(row.key(), Cells.decode(row.value())));
-        within(writes.held().rowsOf(table), scan, page, table.storage().keyspace().ordered())
+        within(writes.held().rowsOf(table), CellLayout.withRoutingKeys(table, scan), page)
                 .forEach((place, key) -> {
                     RowEdit own = writes.held().get(key);
                     if (own != null && CellLayout.includes(scan, key)) rows.put(place, own);
@@ -144,7 +144,7 @@ final class AvailableRows implements RowStore {
                                 scan.continuation()),
                         stored -> writes.scan(stored, level));
         SortedMap<Bytes, Bytes> rowKeys =
-                new TreeMap<>(within(writes.held().entriesOf(index), scan, page, true));
+                new TreeMap<>(within(writes.held().entriesOf(index), scan, page));
         for (KvPage.Entry entry : page.entries()) {
             Cell pointer = RowCells.marker(Cells.decode(entry.value()));
             if (pointer != null) rowKeys.put(entry.key(), rowKey(table, pointer.value()));
@@ -173,7 +173,7 @@ final class AvailableRows implements RowStore {
 
     private static KvPage replacing(KvPage page, KvScan scan, SortedMap<Bytes, Bytes> pointers) {
         return new KvPage(
-                within(pointers, scan, page, true).entrySet().stream()
+                within(pointers, scan, page).entrySet().stream()
                         .map(entry -> new KvPage.Entry(entry.getKey(), entry.getValue()))
                         .toList(),
                 page.continuation());
@@ -184,12 +184,9 @@ final class AvailableRows implements RowStore {
     }
 
     private static SortedMap<Bytes, Bytes> within(
-            SortedMap<Bytes, Bytes> places, KvScan scan, KvPage page, boolean ordered) {
-        Bytes start =
-                Objects.requireNonNullElse(
-                        scan.continuation(), ordered ? scan.from() : Bytes.EMPTY);
-        Bytes end =
-                Objects.requireNonNullElse(page.continuation(), ordered ? scan.to() : Bytes.EMPTY);
+            SortedMap<Bytes, Bytes> places, KvScan scan, KvPage page) {
+        Bytes start = Objects.requireNonNullElse(scan.continuation(), scan.from());
+        Bytes end = Objects.requireNonNullElse(page.continuation(), scan.to());
         return end.isEmpty()
                 ? places.tailMap(start)
                 : places.subMap(start, end.compareTo(start) < 0 ? start : end);

@@ -2,11 +2,12 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.TransactionResult;
-import io.capstan.core.shard.Partitioning;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.Traffic;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
@@ -21,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// Notes the requests of a reader, and the shards that they go to. The keys of one request go to
 /// their shards at once, and a page or a part of a scan lies within one shard.
 public record CountedRows(
-        RowStore rows, Keyspace keyspace, List<KvShards.Shard> shards, Traffic traffic)
+        RowStore rows, TableDefinition table, List<KvShards.Shard> shards, Traffic traffic)
         implements RowStore {
     @Override
     public List<@Nullable Bytes> getAll(List<Bytes> keys) {
-        count(keys, keyspace.transactional());
+        count(keys, keyspace().transactional());
         return rows.getAll(keys);
     }
 
@@ -43,7 +44,10 @@ public record CountedRows(
 
     @Override
     public KvPage scan(KvScan scan) {
-        Bytes first = keyspace.ordered() ? routingKey(scan.from()) : Bytes.EMPTY;
+        Bytes first =
+                keyspace().ordered()
+                        ? routingKey(scan.from())
+                        : CellLayout.withRoutingKeys(table, scan).from();
         traffic.countRoundTrips(1);
         addShardOf(Objects.requireNonNullElse(scan.continuation(), first));
         return rows.scan(scan);
@@ -66,9 +70,13 @@ public record CountedRows(
     }
 
     private Bytes routingKey(Bytes key) {
-        return keyspace.ordered()
-                ? PartitionedKeys.stored(keyspace.name(), key)
-                : Partitioning.HASH.routingKey(key);
+        return keyspace().ordered()
+                ? PartitionedKeys.stored(keyspace().name(), key)
+                : CellLayout.routingKey(table, key);
+    }
+
+    private Keyspace keyspace() {
+        return table.storage().keyspace();
     }
 
     private void addShardOf(Bytes routingKey) {

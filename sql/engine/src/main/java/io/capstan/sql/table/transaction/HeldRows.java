@@ -1,8 +1,8 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.cell.CellIndex;
+import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.cell.RowEdit;
 import io.capstan.sql.error.SqlErrors;
@@ -52,10 +52,6 @@ final class HeldRows {
                 + (edit.row() == null ? 0 : edit.row().length());
     }
 
-    static Bytes place(TableDefinition table, Bytes key) {
-        return table.storage().keyspace().ordered() ? key : Partitioning.HASH.routingKey(key);
-    }
-
     @Nullable RowEdit get(Bytes key) {
         HeldRow held = rows.get(key);
         return held == null ? null : held.edit;
@@ -97,7 +93,10 @@ final class HeldRows {
     }
 
     SortedMap<Bytes, Bytes> rowsOf(TableDefinition table) {
-        return placesIn(table, table.storage().id(), edit -> List.of(place(table, edit.key())));
+        return placesIn(
+                table,
+                table.storage().id(),
+                edit -> List.of(CellLayout.routingKey(table, edit.key())));
     }
 
     SortedMap<Bytes, Bytes> entriesOf(CellIndex index) {

@@ -2,7 +2,7 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.LargeObject;
@@ -229,14 +229,16 @@ public final class StatementView {
         NavigableMap<Bytes, Earlier> known = earlierIn(table);
         if (known == null) return;
         List<Bytes> missing =
-                keys.stream().filter(key -> !known.containsKey(place(table, key))).toList();
+                keys.stream()
+                        .filter(key -> !known.containsKey(CellLayout.routingKey(table, key)))
+                        .toList();
         Iterator<@Nullable Bytes> values =
                 inSnapshot(table, transaction.rows(table), missing).iterator();
         long bytes = 0;
         for (Bytes key : missing) {
             Bytes value = values.next();
             bytes += (long) ENTRY_BYTES + key.length() + (value == null ? 0 : value.length());
-            known.put(place(table, key), new Earlier(key, value));
+            known.put(CellLayout.routingKey(table, key), new Earlier(key, value));
         }
         charge(table.oid(), bytes);
     }
@@ -244,12 +246,8 @@ public final class StatementView {
     /// Whether a statement inside this one has given the key its `current` value.
     public boolean isChanged(TableDefinition table, Bytes key, Supplier<@Nullable Bytes> current) {
         NavigableMap<Bytes, Earlier> known = earlierIn(table);
-        Earlier found = known == null ? null : known.get(place(table, key));
+        Earlier found = known == null ? null : known.get(CellLayout.routingKey(table, key));
         return found != null && !Objects.equals(found.value(), current.get());
-    }
-
-    private static Bytes place(TableDefinition table, Bytes key) {
-        return table.storage().keyspace().ordered() ? key : Partitioning.HASH.routingKey(key);
     }
 
     /// Locks give the newest values, as they do after the change of another transaction.
@@ -263,7 +261,7 @@ public final class StatementView {
         public List<@Nullable Bytes> getAll(List<Bytes> keys) {
             List<@Nullable Bytes> values = new ArrayList<>(view.inSnapshot(table, rows, keys));
             for (int i = 0; i < keys.size() && !earlier.isEmpty(); i++) {
-                Earlier found = earlier.get(place(table, keys.get(i)));
+                Earlier found = earlier.get(CellLayout.routingKey(table, keys.get(i)));
                 if (found != null) values.set(i, found.value());
             }
             return values;
@@ -284,7 +282,8 @@ public final class StatementView {
                 return AvailableRows.withEarlierRows(table, scan, page, values);
             }
             var merged = new TreeMap<Bytes, KvPage.Entry>();
-            for (KvPage.Entry entry : page.entries()) merged.put(place(table, entry.key()), entry);
+            for (KvPage.Entry entry : page.entries())
+                merged.put(CellLayout.routingKey(table, entry.key()), entry);
             boolean ordered = table.storage().keyspace().ordered();
             Bytes start =
                     scan.continuation() != null
