@@ -75,7 +75,7 @@ compile_to "$reports/classes" "${scenarios[@]}"
 
 for method in $(sed -n 's/^    public static void \([A-Za-z]*\)().*/\1/p' "${scenarios[@]}"); do judge has_no_race "$method"; done
 judge finds eachTaskOfAPhaseRunsOnceBeforeTheNextPhase SharedTurns 's/next.getAndIncrement()/next.getAndSet(next.get() + 1)/g'
-judge finds noCallRunsBesideATurnOrAfterTheEnd HostOwnership 's/run(() -> hasEnded = true)/hasEnded = true/'
+judge finds theEndWaitsForARunningCall HostOwnership 's/run(() -> hasEnded = true)/hasEnded = true/'
 judge finds memoryIsNeitherGrantedTwiceNorLost NodeMemory 's/applyAsLong(bytes) <= maxBytes/applyAsLong(bytes) > 0/'
 judge finds aWriteStaysVisibleWhileItsBufferMovesToTheStore BufferedStore 's/buffer, queued, stored/buffer, queue.newestFirst(), stored/'
 judge finds severalLoopsReadABufferThatIsNotSortedYet WriteBuffer 's/private synchronized/private/'

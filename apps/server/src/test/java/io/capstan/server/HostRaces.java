@@ -3,7 +3,9 @@ package io.capstan.server;
 import static io.capstan.server.port.Races.require;
 import static io.capstan.server.port.Races.together;
 
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /// What the host's loop shares with the threads that call the host.
 public final class HostRaces {
@@ -31,6 +33,26 @@ public final class HostRaces {
                 };
         together(loop, caller, caller);
         require(failures.get() == 0, "one user at a time");
+    }
+
+    /// The end begins during the call, which few schedules of the scenario above reach.
+    public static void theEndWaitsForARunningCall() throws InterruptedException {
+        var ownership = new HostOwnership(_ -> {});
+        var hasBegun = new Semaphore(0);
+        var stepsLeft = new AtomicInteger(3);
+        Supplier<Integer> call =
+                () -> {
+                    hasBegun.release();
+                    while (stepsLeft.get() > 0) stepsLeft.decrementAndGet();
+                    return 0;
+                };
+        Runnable loop =
+                () -> {
+                    hasBegun.acquireUninterruptibly();
+                    ownership.end();
+                    require(stepsLeft.get() == 0, "the store closes beside no call");
+                };
+        together(loop, () -> ownership.tryCall(call));
     }
 
     private static int useAlone(AtomicInteger users) {

@@ -8,14 +8,13 @@ import io.capstan.serving.session.PooledWork;
 import io.capstan.serving.session.Priority;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// What a loop shares with the threads of its sessions.
 public final class SessionRaces {
@@ -29,15 +28,21 @@ public final class SessionRaces {
         CountDownLatch done = new CountDownLatch(3);
         AtomicInteger running = new AtomicInteger();
         AtomicInteger runs = new AtomicInteger();
+        Semaphore isEnding = new Semaphore(0);
         Consumer<PooledWork> work =
                 _ -> {
-                    require(running.incrementAndGet() == 1, "one place");
+                    require(running.incrementAndGet() == 1 && pool.busyThreads() == 1, "one place");
                     runs.incrementAndGet();
                     running.decrementAndGet();
+                    isEnding.release();
                 };
         Supplier<PooledWork> submit = () -> pool.submit(Priority.ORDINARY, work, done::countDown);
-        List<PooledWork> all = Stream.generate(submit).limit(3).toList();
-        int expected = all.get(1).withdraw() ? 2 : 3;
+        var _ = submit.get();
+        PooledWork second = submit.get();
+        // The third arrives while the first hands its place to the second.
+        isEnding.acquire();
+        var _ = submit.get();
+        int expected = second.withdraw() ? 2 : 3;
         if (expected == 2) done.countDown();
         require(done.await(PATIENCE_SECONDS, TimeUnit.SECONDS), "all work ends");
         pool.close();
