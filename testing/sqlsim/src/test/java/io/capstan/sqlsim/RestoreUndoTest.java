@@ -16,6 +16,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Row;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
@@ -33,16 +34,45 @@ class RestoreUndoTest extends SimulatedSqlCases {
     private final MemoryLocation files = new MemoryLocation();
 
     private RestoreJob restoreOf(CapstanClient client, String table, Optional<Instant> at) {
+        return restoreOf(client, backUp(client, table, at));
+    }
+
+    private Manifest backUp(CapstanClient client, String table, Optional<Instant> at) {
+        return new BackupJob(client, files, new Progress(0, _ -> {}))
+                .run(new TableSelection(List.of(table)), Optional.empty(), at);
+    }
+
+    private RestoreJob restoreOf(CapstanClient client, Manifest backup) {
         var progress = new Progress(0, _ -> {});
-        Manifest backup =
-                new BackupJob(client, files, progress)
-                        .run(new TableSelection(List.of(table)), Optional.empty(), at);
         return RestoreJob.prepare(
                 client,
                 files,
                 backup.tables(),
                 new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), true),
                 progress);
+    }
+
+    @Test
+    void aDatabaseThatHasLostASchemaIsRestoredInPlace() {
+        SqlConnection sql = connect(1);
+        long schema =
+                run(
+                                sql,
+                                "create schema s",
+                                "create table s.t as select 1 a",
+                                "select oid from pg_namespace where nspname = 's'")
+                        .getFirst();
+        pass(1);
+        CapstanClient client = sql.process().client();
+        on(
+                sql.process(),
+                () -> {
+                    Manifest backup = backUp(client, "sql.capstan", Optional.empty());
+                    client.table("sql.capstan").delete(StorageKeys.catalogEntry((int) schema));
+                    restoreOf(client, backup).run();
+                    return true;
+                });
+        assertThat(run(connect(2), "table s.t")).containsExactly(1L);
     }
 
     @Test

@@ -111,7 +111,9 @@ public final class PartialCatalog {
         };
     }
 
+    /// A recovery may have lost the shard with the schema, and a restore is how that is mended.
     public static String name(SqlCatalog catalog, RelationDefinition relation) {
+        if (catalog.entry(relation.schemaOid()).isEmpty()) return relation.name();
         return catalog.schema(relation.schemaOid()).name() + "." + relation.name();
     }
 }

@@ -19,6 +19,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.job.JobCall;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.StandingWork;
+import io.capstan.core.Bytes;
 import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.catalog.BackupState;
 import io.capstan.core.catalog.CatalogKeys;
@@ -53,7 +54,10 @@ final class ContinuousBackup {
 
     /// While `shape` stays the same, no table is created or dropped, or loses its history.
     private record Witness(
-            HybridTime time, Map<TableEntry, List<SavedRow>> rows, List<Object> shape) {}
+            HybridTime time,
+            Map<TableEntry, List<SavedRow>> rows,
+            List<Object> shape,
+            boolean isRecovered) {}
 
     private final Cluster cluster;
     private final Threads threads;
@@ -206,13 +210,15 @@ final class ContinuousBackup {
                     && !table.gateway().equals(Optional.of("cql"))
                     && hadItsName(client, table, snapshot.time()))
                 rows.put(table, lasting(snapshot.read(table), snapshot.time()));
+        Optional<Bytes> recovery = client.systemTable().get(CatalogKeys.RECOVERED).map(Row::value);
         return new Witness(
                 snapshot.time(),
                 rows,
                 List.of(
                         snapshot.tables().stream().map(TableEntry::id).sorted().toList(),
                         client.systemTable().get(CatalogKeys.NEXT_TABLE).map(Row::value),
-                        client.systemTable().get(CatalogKeys.RECOVERED).map(Row::value)));
+                        recovery),
+                recovery.isPresent());
     }
 
     /// A snapshot has the present names, whatever its time.
@@ -243,7 +249,7 @@ final class ContinuousBackup {
                 () -> "the log refuses " + witness.time + " without a reason: " + lost);
         witness.rows.forEach((entry, rows) -> {
             String name = entry.name();
-            if (isExcused(entry, moment.manifest())) return;
+            if (isExcused(entry, moment.manifest(), witness.isRecovered)) return;
             List<SavedRow> found = rowsOf(name, moment, witness.time);
             threads.require(
                     found.equals(rows) || hasUnderLaterName(moment, name, rows),
@@ -284,7 +290,7 @@ final class ContinuousBackup {
     }
 
     /// Whether the moment need not have the table's rows.
-    private static boolean isExcused(TableEntry table, Manifest moment) {
+    private static boolean isExcused(TableEntry table, Manifest moment, boolean isRecovered) {
         List<String> refused =
                 moment.gaps().stream().filter(Gap::isLeftOut).map(Gap::table).toList();
         boolean lacksUnseenTable = refused.contains("");
@@ -298,8 +304,9 @@ final class ContinuousBackup {
         boolean mayBeUnusedKeyspace = !TableSelection.nameFor(table.name()).equals(table.name());
         boolean mayHaveLaterName =
                 table.name().startsWith("sql.copy") && laterNames(moment).findAny().isPresent();
+        // A database that a recovery has emptied is like a new one.
         boolean isBeingCreated =
-                table.name().startsWith("sql.copy")
+                (table.name().startsWith("sql.copy") || isRecovered)
                         && moment.gaps().stream()
                                 .anyMatch(gap ->
                                         gap.table().equals(table.name())
