@@ -1,6 +1,7 @@
 package io.capstan.server.health;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.quorum.ReplicaCount;
@@ -65,7 +66,7 @@ public final class Readiness {
                                                         && peer.liveness() == Liveness.DEAD))
                         .count();
         var sizes = new QuorumSizes(policy);
-        return !policy.has(Trait.ONE_ORDER)
+        return !TableProtocol.of(policy).has(Trait.ONE_ORDER)
                 && reached >= sizes.readQuorum(policy.consistency(), ReplicaCount.AS_TABLE)
                 && reached >= sizes.writeQuorum(ReplicaCount.AS_TABLE);
     }
