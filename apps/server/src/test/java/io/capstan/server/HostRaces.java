@@ -6,6 +6,7 @@ import static io.capstan.server.port.Races.together;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// What the host's loop shares with the threads that call the host.
 public final class HostRaces {
@@ -40,7 +41,7 @@ public final class HostRaces {
         var ownership = new HostOwnership(_ -> {});
         var hasBegun = new Semaphore(0);
         var stepsLeft = new AtomicInteger(3);
-        Supplier<Integer> call =
+        Supplier<@Nullable Integer> call =
                 () -> {
                     hasBegun.release();
                     while (stepsLeft.get() > 0) stepsLeft.decrementAndGet();
