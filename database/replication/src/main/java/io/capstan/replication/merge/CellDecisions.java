@@ -69,8 +69,8 @@ final class CellDecisions {
     }
 
     /// Whether [#decide] can do without the contents of the rows.
-    boolean surelyFits(Command.ConditionalWrite operation, Function<Bytes, RowWeight> weightOf) {
-        return CellWrite.of(operation).rows().entrySet().stream()
+    boolean surelyFits(CellWrite write, Function<Bytes, RowWeight> weightOf) {
+        return write.rows().entrySet().stream()
                 .allMatch(row ->
                         sizes.surelyFits(
                                 row.getKey(), weightOf.apply(row.getKey()), row.getValue()));
@@ -80,8 +80,9 @@ final class CellDecisions {
     Optional<CellWrite> decide(
             Request request,
             Command.ConditionalWrite operation,
+            CellWrite decoded,
             Function<Bytes, @Nullable VersionedRow> rowOf) {
-        CellWrite write = sizes.withExpiredDeleted(CellWrite.of(operation), rowOf);
+        CellWrite write = sizes.withExpiredDeleted(decoded, rowOf);
         boolean counts =
                 write.room().isEmpty()
                         && operation.mutations().stream()

@@ -63,6 +63,9 @@ public final class SiblingWrites {
         /// For a [late][CellWrite#isLate] write, the heads of its partitions.
         List<Bytes> heads = List.of();
 
+        /// The operation as decoded, in a table of cells.
+        @Nullable CellWrite cells;
+
         /// The size of what it writes and of the rows that were read.
         long bytes;
 
@@ -154,6 +157,7 @@ public final class SiblingWrites {
             return;
         }
         RowLookup each = new RowLookup(request, operation, crdts.horizon(), log.applied());
+        each.cells = write;
         if (isLate) each.heads = write.rows().keySet().stream().map(CellKeys::headOf).toList();
         if (write.hasIncrements()) fetch(each, each.keys());
         else readWeights(each);
@@ -171,7 +175,8 @@ public final class SiblingWrites {
         if (each.isTooLarge()) refuse(each);
         else if ((each.heads.isEmpty() || stored.stream().noneMatch(RowWeight::hasDeletions))
                 && cells.surelyFits(
-                        each.operation, key -> Objects.requireNonNull(weights.get(key))))
+                        Objects.requireNonNull(each.cells),
+                        key -> Objects.requireNonNull(weights.get(key))))
             decideCells(each, _ -> null, ready);
         else fetch(each, each.keys());
     }
@@ -229,7 +234,7 @@ public final class SiblingWrites {
             RowLookup each,
             Function<Bytes, @Nullable VersionedRow> rowOf,
             PreparedWriteHandler ready) {
-        cells.decide(each.request, each.operation, rowOf)
+        cells.decide(each.request, each.operation, Objects.requireNonNull(each.cells), rowOf)
                 .ifPresent(write ->
                         ready.write(
                                 each.request,
