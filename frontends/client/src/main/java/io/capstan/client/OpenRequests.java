@@ -191,13 +191,12 @@ final class OpenRequests {
         return false;
     }
 
-    /// A write that may have taken effect goes on, because only the same id can find that out.
+    /// A write that may have taken effect then ends with an unknown outcome.
     private boolean givesUp(PendingRequest pending, Refusal refused) {
         return !session.waitsForAbsentNodes
                 && refused.reason() == Refusal.Reason.NODES_ABSENT
                 && !pending.hasFallback()
-                && !pending.requester.isBackground()
-                && (pending.operation() instanceof Query || !pending.mayHaveTakenEffect());
+                && !pending.requester.isBackground();
     }
 
     /// Whether the refusal means that this level is unavailable, and there is a weaker one.

@@ -62,11 +62,15 @@ abstract class AvailableCases extends SimulatedSqlCases {
     }
 
     void cut() {
+        cutNow();
+        pass(3);
+    }
+
+    void cutNow() {
         for (int other = 2; other <= 3; other++) {
             world.network().cut(1, other, FaultKind.PARTITION);
             world.network().cut(other, 1, FaultKind.PARTITION);
         }
-        pass(3);
     }
 
     void heal() {

@@ -1,11 +1,15 @@
 package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SimulatedSpareValues;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What an application meets on a node that has been cut off for a while.
 @Tag("slow")
@@ -34,6 +38,32 @@ class MinorityTest extends AvailableCases {
         }
         world.network().heal();
         assertEverywhere("table stock", "1|5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "insert into stock values (2)",
+                "insert into stock values (2); insert into apart values (2)",
+                "select id from stock for update",
+                "delete from stock",
+                "insert into apart values (2)",
+                "table apart"
+            })
+    void aTransactionUnderWayAtTheCutEndsWithTheOthers(String work) {
+        create(
+                "a int",
+                "",
+                "create table stock (id int primary key)",
+                "create table apart (id int primary key) with (shards = 3)",
+                "insert into stock values (1)");
+        run(here, "begin isolation level serializable", "select id from stock where id = 1");
+        cutNow();
+        long start = world.now();
+        assertThatThrownBy(() -> run(here, (work + "; commit").split("; ")))
+                .isInstanceOf(SqlException.class);
+        run(here, "rollback");
+        assertThat(world.now() - start).isLessThan(7 * SECOND_NANOS);
     }
 
     @Test

@@ -62,11 +62,14 @@ final class AbsentNodes {
                                 node -> node.equals(context.self()) || isAskedOrAbsent(each, node));
     }
 
-    /// The reads of a transaction, and the first step of its commit.
+    /// The reads of a transaction, and the steps that end it.
     private static boolean isAwaitedAtLeader(RoutedRequest each) {
         return switch (each.request.operation()) {
-            case TransactionCommand.Commit _, TransactionCommand.Prepare _ ->
-                    !each.mayHaveTakenEffect();
+            case TransactionCommand.Commit _,
+                    TransactionCommand.Prepare _,
+                    TransactionCommand.Abort _,
+                    TransactionQuery.ReleaseLocks _ ->
+                    true;
             case TransactionQuery.Read _ ->
                     each.request.level() instanceof Consistency.Linearizable;
             default -> false;

@@ -250,7 +250,10 @@ public final class Router implements HostPart {
     private void refuseForAbsence(RoutedRequest each, Refusal refusal) {
         // The replicas may have moved to other nodes.
         context.catalogIsStale();
-        finish(each, refusal.because(Refusal.Reason.NODES_ABSENT, ""));
+        finish(
+                each,
+                RefusalRules.truthfulOutcome(
+                        each, refusal.because(Refusal.Reason.NODES_ABSENT, "")));
     }
 
     private void retry(CurrentTime now, RoutedRequest each) {

@@ -199,13 +199,17 @@ final class TwoPhaseCommit {
                 outcome -> {
                     // A refusal speaks only for this coordinator, and never starts a new attempt.
                     if (!(outcome instanceof Outcome.Done done))
-                        reply(
-                                RefusalCertainty.outcome(
-                                        ShardCalls.reasonOf(outcome).asRefusal(),
-                                        mayHaveCommitted));
+                        reply(RefusalCertainty.outcome(refusalOf(outcome), mayHaveCommitted));
                     else if (isDecision(done, holder)) decided(done);
                     else abortLater(reason, waitsLeft);
                 });
+    }
+
+    /// A client that hears of absent nodes may stop trying.
+    private static Refusal refusalOf(NodeOutcome failure) {
+        return failure instanceof Refusal refusal && refusal.reason() == Refusal.Reason.NODES_ABSENT
+                ? refusal
+                : ShardCalls.reasonOf(failure).asRefusal();
     }
 
     private boolean isDecision(Outcome.Done answer, Optional<ShardDescriptor> holder) {
