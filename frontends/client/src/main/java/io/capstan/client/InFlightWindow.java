@@ -33,7 +33,10 @@ import java.util.stream.Stream;
 ///
 /// Invariants
 /// 1. A number is used for one request only; numbers begin at 1 and have no gaps.
-/// 2. The newest number in flight is less than [ClientOptions#WINDOW] above the lowest.
+/// 2. The newest number in flight is less than [ClientOptions#WINDOW] above the lowest awaited.
+///
+/// In a session that does not wait for absent nodes, reads count only against `maxInFlight`. One
+/// that waits for a majority would otherwise stop the requests that need none.
 ///
 /// Requests of transactions leave no dedup records, and pass the window. Otherwise a request that
 /// waits for a lock could hold back the commit that releases it. The polls of feeds pass it too.
@@ -47,6 +50,7 @@ final class InFlightWindow {
     private final TimestampSource stamps = new TimestampSource();
     private final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
     private final TreeMap<Long, PendingRequest> inFlight = new TreeMap<>();
+    private final Map<Long, PendingRequest> reads = new LinkedHashMap<>();
     private final ArrayDeque<PendingRequest> waitingOutside = new ArrayDeque<>();
     private final Map<Long, PendingRequest> inFlightOutside = new LinkedHashMap<>();
     private final Map<Long, PendingRequest> polls = new LinkedHashMap<>();
@@ -90,7 +94,7 @@ final class InFlightWindow {
     /// The request is finished, or is about to become a new request.
     void remove(PendingRequest pending) {
         if (pending.number == 0) queueOf(pending).remove(pending);
-        else sentLike(pending).remove(pending.number);
+        else if (sentLike(pending).remove(pending.number) == null) reads.remove(pending.number);
     }
 
     /// The request is over. Returns the outcome that its program gets.
@@ -123,12 +127,17 @@ final class InFlightWindow {
 
     /// The next request that can be sent, with its number and the form that its attempts repeat;
     /// empty if none waits or the window is full.
-    Optional<PendingRequest> next(SessionToken seen) {
+    Optional<PendingRequest> next(SessionToken seen, boolean awaitsReads) {
         PendingRequest pending =
                 !waiting.isEmpty() && hasRoom() ? waiting.poll() : waitingOutside.poll();
         if (pending == null) return Optional.empty();
         pending.number = isPoll(pending) ? ++lastPollNumber : ++lastNumber;
-        sentLike(pending).put(pending.number, pending);
+        boolean isFreeRead =
+                !awaitsReads
+                        && pending.operation() instanceof Query
+                        && !pending.operation().isTransactional()
+                        && !isPoll(pending);
+        (isFreeRead ? reads : sentLike(pending)).put(pending.number, pending);
         pending.number(
                 pending.asksTime()
                         ? timeQuery(pending)
@@ -142,7 +151,7 @@ final class InFlightWindow {
     }
 
     boolean hasRoom() {
-        return inFlight.size() < options.maxInFlight()
+        return inFlight.size() + reads.size() < options.maxInFlight()
                 && (inFlight.isEmpty()
                         || lastNumber + 1 - inFlight.firstKey() < ClientOptions.WINDOW);
     }
@@ -197,13 +206,14 @@ final class InFlightWindow {
         return request.client().equals(id)
                 ? Optional.ofNullable(inFlight.get(request.number()))
                         .or(() -> Optional.ofNullable(inFlightOutside.get(request.number())))
+                        .or(() -> Optional.ofNullable(reads.get(request.number())))
                         .or(() -> Optional.ofNullable(polls.get(request.number())))
                 : Optional.empty();
     }
 
     /// The requests that wait for an answer from this contact.
     List<PendingRequest> awaiting(NodeId contact) {
-        return Stream.of(inFlight, inFlightOutside, polls)
+        return Stream.of(inFlight, reads, inFlightOutside, polls)
                 .flatMap(sent -> sent.values().stream())
                 .filter(pending -> pending.awaiting && pending.contact.equals(contact))
                 .toList();

@@ -127,7 +127,7 @@ final class OpenRequests {
     void sendWaiting(long now, Consumer<PendingRequest> attempt) {
         followCopies(now);
         order.release(window.lowestAwaited(), now).forEach(window::enqueue);
-        Optional<PendingRequest> next = window.next(session.token());
+        Optional<PendingRequest> next = window.next(session.token(), session.waitsForAbsentNodes);
         while (next.isPresent()) {
             if (backlog.sends(next.get(), window.waiting(), now)) {
                 schedule.splitDeadline(next.get(), now);
@@ -135,7 +135,7 @@ final class OpenRequests {
             } else {
                 finish(next.get(), Backlog.REFUSAL, NodeId.NONE, now);
             }
-            next = window.next(session.token());
+            next = window.next(session.token(), session.waitsForAbsentNodes);
         }
     }
 

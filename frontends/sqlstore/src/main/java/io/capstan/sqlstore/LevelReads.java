@@ -11,6 +11,7 @@ import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
@@ -82,6 +83,7 @@ record LevelReads(CapstanClient client) {
 
     private static boolean needsAbsentNodes(Throwable failure) {
         return failure.getCause() instanceof CapstanException known
+                && known.is(ErrorCode.LEVEL_UNPROVEN)
                 && known.refusal().map(Refusal::reason).orElse(null) == Refusal.Reason.NODES_ABSENT;
     }
 

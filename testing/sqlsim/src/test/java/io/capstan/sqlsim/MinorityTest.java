@@ -3,6 +3,7 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.client.ClientOptions;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SimulatedSpareValues;
 import java.util.List;
@@ -64,6 +65,18 @@ class MinorityTest extends AvailableCases {
                 .isInstanceOf(SqlException.class);
         run(here, "rollback");
         assertThat(world.now() - start).isLessThan(7 * SECOND_NANOS);
+    }
+
+    @Test
+    void theBackgroundWorkThatWaitsForAMajorityHoldsUpNoWrite() {
+        create("a int", "");
+        here.process().keepRefreshing();
+        cut();
+        pass(12);
+        long start = world.now();
+        for (int id = 0; id < ClientOptions.WINDOW; id++)
+            run(here, "insert into t values (" + id + ")");
+        assertThat(world.now() - start).isLessThan(5 * SECOND_NANOS);
     }
 
     @Test

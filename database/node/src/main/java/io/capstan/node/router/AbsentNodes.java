@@ -3,7 +3,9 @@ package io.capstan.node.router;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
@@ -26,6 +28,8 @@ final class AbsentNodes {
     /// Keeps a caller that tries again at once from using up the processor.
     private static final long PAUSE_NANOS = 10_000_000;
 
+    private static final String SQL_PREFIX = "sql.";
+
     private final RouterContext context;
     private final Catalog catalog;
     private final LeaderCache leaders;
@@ -37,8 +41,10 @@ final class AbsentNodes {
         this.leaders = leaders;
     }
 
-    /// How long such a request waits for its refusal. One at a time gets a last chance.
-    long waitNanos(long nowNanos) {
+    /// How long such a request waits for its refusal. One transaction at a time gets a last chance;
+    /// other requests, which are mostly background work, always do.
+    long waitNanos(RoutedRequest each, long nowNanos) {
+        if (!each.request.operation().isTransactional()) return LAST_CHANCE_NANOS;
         if (nowNanos < lastChanceEndNanos) return PAUSE_NANOS;
         lastChanceEndNanos = nowNanos + LAST_CHANCE_NANOS;
         return LAST_CHANCE_NANOS;
@@ -53,7 +59,7 @@ final class AbsentNodes {
     boolean holdMajority(RoutedRequest each, ShardDescriptor shard) {
         NodeId leader = leaders.of(shard.shard());
         return (leader.isNone() || context.liveness(leader) == Liveness.DEAD)
-                && isAwaitedAtLeader(each)
+                && isAwaitedAtLeader(each, shard)
                 && catalog.has(shard, Trait.TRANSACTIONS)
                 && !catalog.serves(shard, node -> !isAbsent(node))
                 && shard.members().stream()
@@ -62,26 +68,36 @@ final class AbsentNodes {
                                 node -> node.equals(context.self()) || isAskedOrAbsent(each, node));
     }
 
-    /// The reads of a transaction, and the steps that end it.
-    private static boolean isAwaitedAtLeader(RoutedRequest each) {
+    /// The reads of a transaction, the steps that end it, and what SQL does beside transactions.
+    private boolean isAwaitedAtLeader(RoutedRequest each, ShardDescriptor shard) {
+        boolean isLinearizable = each.request.level() instanceof Consistency.Linearizable;
         return switch (each.request.operation()) {
             case TransactionCommand.Commit _,
                     TransactionCommand.Prepare _,
                     TransactionCommand.Abort _,
                     TransactionQuery.ReleaseLocks _ ->
                     true;
-            case TransactionQuery.Read _ ->
-                    each.request.level() instanceof Consistency.Linearizable;
+            case TransactionQuery.Read _ -> isLinearizable;
+            case Query.Get _, Query.Scan _ -> isLinearizable && isOfSql(shard);
+            case Command.ConditionalWrite _ -> isOfSql(shard);
             default -> false;
         };
     }
 
-    /// Whether all other replicas of a leaderless shard lack what the read's session has written.
-    boolean holdWritesOfSession(RoutedRequest each, Refusal refused) {
+    private boolean isOfSql(ShardDescriptor shard) {
+        return catalog.table(shard.table())
+                .filter(table -> table.name().startsWith(SQL_PREFIX))
+                .isPresent();
+    }
+
+    /// Whether the other replicas of a leaderless shard are too few, or lack what the read's
+    /// session has written.
+    boolean areNeededFor(RoutedRequest each, Refusal refused) {
         ShardDescriptor shard = each.shard;
         return shard != null
-                && refused.code() == ErrorCode.LEVEL_UNPROVEN
-                && each.request.level().equals(Consistency.READ_YOUR_WRITES)
+                && ((refused.code() == ErrorCode.LEVEL_UNPROVEN
+                                && each.request.level().equals(Consistency.READ_YOUR_WRITES))
+                        || (refused.code() == ErrorCode.NO_QUORUM && isOfSql(shard)))
                 && catalog.lacks(shard, Trait.LEADER)
                 && shard.members().stream().anyMatch(member -> isAbsent(member.node()))
                 && shard.members().stream()

@@ -342,7 +342,7 @@ public final class Router implements HostPart {
             return;
         }
         if (absent.holdMajority(each, shard)) {
-            checkAfter(now, each, absent.waitNanos(now.monotonicNanos()));
+            checkAfter(now, each, absent.waitNanos(each, now.monotonicNanos()));
             return;
         }
         NodeId node = selector.select(each, shard, now.monotonicNanos());
@@ -477,7 +477,7 @@ public final class Router implements HostPart {
         if (asked.shard != null) leaders.invalidate(asked.shard.shard(), from);
         if (!RefusalRules.isRetriedElsewhere(refused.code()))
             finish(asked, RefusalRules.truthfulOutcome(asked, refused));
-        else if (absent.holdWritesOfSession(asked, refused)) refuseForAbsence(asked, refused);
+        else if (absent.areNeededFor(asked, refused)) refuseForAbsence(asked, refused);
         else if (RefusalRules.isReplicaBehind(refused.code()) && selector.hasUnasked(asked))
             route(now, asked);
         else if (refused.code() == ErrorCode.CONTEXT_AHEAD || isQuorumLost(asked, refused))
