@@ -103,7 +103,8 @@ final class NodeServices {
                 openSessions,
                 new PeerSessions(node::status, new PeerHttp(node.security)),
                 node.host.jobLeases(),
-                node.name());
+                node.name(),
+                node.host.cluster());
     }
 
     private static NodeSagas newSagas(Context node, ClusterSessions sessions) {

@@ -103,9 +103,13 @@ final class CellCommit {
         succeed();
     }
 
-    private void prepare() {
+    void writeEntries() {
         if (!hasEntries) sendInvisible("entries", byShard(RowWrite::newEntries), Bytes.EMPTY);
         hasEntries = true;
+    }
+
+    private void prepare() {
+        writeEntries();
         if (!writes.isEmpty()) return;
         takeTotals();
         large.clear();
@@ -187,7 +191,10 @@ final class CellCommit {
                         .findFirst()
                         .orElseThrow();
         return new CounterTotals.CountedRow(
-                cells.table(row.keyspace()).id(), row.key(), increment.timestamp());
+                cells.table(row.keyspace()).id(),
+                row.key(),
+                increment.timestamp(),
+                row.totalsPrefix());
     }
 
     private List<ShardRows> byShard(Function<RowWrite, List<Mutation.Put>> puts) {

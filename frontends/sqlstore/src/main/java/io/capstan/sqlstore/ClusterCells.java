@@ -12,6 +12,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -23,6 +24,7 @@ import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvOwners;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
@@ -35,6 +37,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -44,10 +47,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The keyspaces of cells of one database, for one transaction or job.
 final class ClusterCells implements KvCells {
-
-    /// For the errors of the clocks by which requests expire, and for writes on their way to a
-    /// disk.
-    private static final Duration MARGIN = Duration.ofSeconds(1);
 
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -64,6 +63,7 @@ final class ClusterCells implements KvCells {
     private final WriteWindows windows;
     private @Nullable CellCommit commit;
     private boolean needsOverlappingQuorums;
+    private OptionalLong decisionEndNanos = OptionalLong.empty();
 
     ClusterCells(
             CapstanClient client,
@@ -95,6 +95,12 @@ final class ClusterCells implements KvCells {
     @Override
     public void useOverlappingQuorums() {
         needsOverlappingQuorums = true;
+        tables.replaceAll((_, table) -> withQuorums(table));
+    }
+
+    @Override
+    public void limitDecision() {
+        decisionEndNanos = OptionalLong.of(nanos() + WriteWindows.LENGTH.toNanos());
     }
 
     private Table withQuorums(Table table) {
@@ -136,7 +142,8 @@ final class ClusterCells implements KvCells {
     /// The deadline for the request that decides a commit of these rows.
     Duration timeLeft(List<KvCells.RowWrite> rows) {
         long startNanos = nanos();
-        long leftNanos = WriteWindows.LENGTH.toNanos();
+        long leftNanos =
+                decisionEndNanos.orElse(startNanos + WriteWindows.LENGTH.toNanos()) - startNanos;
         Set<String> admitted = new TreeSet<>();
         for (KvCells.RowWrite row : rows) {
             if (!admitted.add(row.keyspace())) continue;
@@ -153,7 +160,7 @@ final class ClusterCells implements KvCells {
         if (leftMillis > 0) return Duration.ofMillis(leftMillis);
         throw new KvException(
                 KvException.Kind.UNAVAILABLE,
-                "no replica has confirmed the schema in time, so nothing was written; retry");
+                "the replicas have not answered in time, so nothing was written; retry");
     }
 
     private WriteWindows.Window openWindow(KvCells.RowWrite row) {
@@ -172,7 +179,24 @@ final class ClusterCells implements KvCells {
 
     @Override
     public List<Cells> getAll(String keyspace, List<Bytes> keys, ReadLevel level) {
-        Table table = table(keyspace);
+        return get(table(keyspace), keys, level);
+    }
+
+    @Override
+    public List<Cells> getAtAllReplicas(String keyspace, List<Bytes> keys) {
+        return getAt(ReplicaCount.ALL, table(keyspace), keys);
+    }
+
+    @Override
+    public List<Cells> getAtAnyReplica(String keyspace, List<Bytes> keys) {
+        return getAt(ReplicaCount.ONE, table(keyspace), keys);
+    }
+
+    private List<Cells> getAt(ReplicaCount count, Table table, List<Bytes> keys) {
+        return get(table.withReplicas(count), keys, ReadLevel.of(CellBatches.weakestLevel(table)));
+    }
+
+    private List<Cells> get(Table table, List<Bytes> keys, ReadLevel level) {
         List<List<Bytes>> open =
                 CellRequests.byShard(
                                 table,
@@ -204,25 +228,22 @@ final class ClusterCells implements KvCells {
     }
 
     private List<Result.Rows> read(Table table, List<Query> queries, ReadLevel level) {
-
-        return keyspaces
-                .read(
-                        table,
-                        level,
-                        () ->
-                                requests.ask(
-                                        queries,
-                                        queries,
-                                        query ->
-                                                new LevelReads(client)
-                                                        .readCells(
-                                                                table,
-                                                                query,
-                                                                level,
-                                                                keyspaces.cells)))
-                .stream()
+        return ask(table, queries, level).stream()
                 .map(done -> (Result.Rows) done.result())
                 .toList();
+    }
+
+    List<Outcome.Done> ask(Table table, List<Query> queries, ReadLevel level) {
+        return keyspaces.read(
+                table,
+                level,
+                () ->
+                        requests.ask(
+                                queries,
+                                queries,
+                                query ->
+                                        new LevelReads(client)
+                                                .readCells(table, query, level, keyspaces.cells)));
     }
 
     List<Cells> getOwnWrites(String keyspace, List<Bytes> keys) {
@@ -288,6 +309,27 @@ final class ClusterCells implements KvCells {
                         commitStore);
     }
 
+    @Override
+    public void writeEntries(List<KvCells.RowWrite> rows) {
+        new CellCommit(this, requests, counters, rows, new ReadSession()).writeEntries();
+    }
+
+    @Override
+    public void writeLater(String keyspace, List<Mutation.Put> rows) {
+        requests.sendAndForget(CellRequests.byShard(table(keyspace), rows));
+    }
+
+    @Override
+    public KvOwners owners(String keyspace) {
+        return new ClusterOwners(this, keyspaces, table(keyspace).withReplicas(ReplicaCount.ONE));
+    }
+
+    @Override
+    public void noteWritten(String keyspace) {
+        keyspaces.cells.noteWrite(keyspace);
+        onWrite.run();
+    }
+
     private CellCommit begin(List<KvCells.RowWrite> rows, ReadSession session) {
         onWrite.run();
         if (commit == null) commit = new CellCommit(this, requests, counters, rows, session);
@@ -324,7 +366,7 @@ final class ClusterCells implements KvCells {
                             .map(shard ->
                                     new Mutation.Put(CellLayout.oldestVersion(shard.from()), cells))
                             .toList());
-        long endNanos = nanos() + WriteWindows.LENGTH.plus(MARGIN).toNanos();
+        long endNanos = nanos() + DECISION_TIME.toNanos();
         while (endNanos - nanos() > 0) requests.sleep(POLL);
     }
 

@@ -75,6 +75,11 @@ final class ClusterLocks implements KvLocks {
     }
 
     @Override
+    public void requireLocksOfAbsentKeys() {
+        transaction.checkAbsentLocks();
+    }
+
+    @Override
     public void onlyHold() {
         transaction.onlyHoldLocks();
     }

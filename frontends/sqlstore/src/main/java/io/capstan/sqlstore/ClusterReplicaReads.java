@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the newest rows of replicas, and compares the positions of their answers.
@@ -39,9 +40,26 @@ final class ClusterReplicaReads implements KvReplicaReads {
         this.deadline = deadline;
     }
 
-    /// One request for each key, because one for several shards would need a snapshot.
     @Override
     public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys, ReadLevel level) {
+        return get(keyspace, keys, level, read -> finishUnchanged(read, level));
+    }
+
+    @Override
+    public List<@Nullable Bytes> getEach(String keyspace, List<Bytes> keys, ReadLevel level) {
+        return get(keyspace, keys, level, read -> finish(read, level));
+    }
+
+    private Outcome.Done finish(CompletionStage<FinishedRequest> read, ReadLevel level) {
+        return keyspaces.call(() -> LevelReads.finish(StepWaiter.join(read), level));
+    }
+
+    /// One request for each key, because one for several shards would need a snapshot.
+    private List<@Nullable Bytes> get(
+            String keyspace,
+            List<Bytes> keys,
+            ReadLevel level,
+            Function<CompletionStage<FinishedRequest>, Outcome.Done> finish) {
         List<@Nullable Bytes> values = new ArrayList<>();
         while (values.size() < keys.size()) {
             List<CompletionStage<FinishedRequest>> started =
@@ -49,7 +67,7 @@ final class ClusterReplicaReads implements KvReplicaReads {
                             .limit(MAX_CONCURRENT_READS)
                             .map(key -> start(keyspace, Requests.get(key), level))
                             .toList();
-            for (var read : started) values.add(LevelReads.value(finishUnchanged(read, level)));
+            for (var read : started) values.add(LevelReads.value(finish.apply(read)));
         }
         return values;
     }
@@ -89,7 +107,7 @@ final class ClusterReplicaReads implements KvReplicaReads {
     }
 
     private Outcome.Done finishInOrder(CompletionStage<FinishedRequest> read, ReadLevel level) {
-        Outcome.Done answer = keyspaces.call(() -> LevelReads.finish(StepWaiter.join(read), level));
+        Outcome.Done answer = finish(read, level);
         Position reached = answer.position().position();
         if (!reached.equals(latest.merge(answer.shard(), reached, Position::max))) throw changed();
         return answer;

@@ -33,7 +33,7 @@ final class CounterTotals {
     private static final int USUAL_TOTALS = 4;
 
     /// `insertedAt` is the timestamp of the row's marker.
-    record CountedRow(TableId table, Bytes key, long insertedAt) {}
+    record CountedRow(TableId table, Bytes key, long insertedAt, Bytes elementPrefix) {}
 
     /// One element in each counter of a row. Only its holder uses it.
     static final class Total {
@@ -129,7 +129,11 @@ final class CounterTotals {
                                     .i64(row.insertedAt)
                                     .i32(totals.size())
                                     .take());
-            free = new Total(row, Bytes.ofLong(element), hasForgotten ? null : Cells.NONE);
+            free =
+                    new Total(
+                            row,
+                            row.elementPrefix.concat(Bytes.ofLong(element)),
+                            hasForgotten ? null : Cells.NONE);
             totals.add(free);
         }
         free.isHeld = true;

@@ -60,16 +60,19 @@ public final class Keyspaces {
     final LeaderWatches watches;
     final KnownVersion version;
     final NodeCells cells;
+    final KnownOwners owners;
     private final DatabaseNames databases = new DatabaseNames();
     private volatile List<Keyspace> lastListed = List.of();
     private volatile Map<String, Table> tables = new ConcurrentHashMap<>();
 
     /// For a process that is no node.
     public Keyspaces(CapstanClient client, ProtocolRegistry protocols) {
-        this(client, protocols, "");
+        this(client, protocols, "", 0);
     }
 
-    public Keyspaces(CapstanClient client, ProtocolRegistry protocols, String node) {
+    public Keyspaces(
+            CapstanClient client, ProtocolRegistry protocols, String node, long clusterId) {
+        owners = new KnownOwners(client, node, clusterId);
         cells = new NodeCells(client.runtime(), node);
         this.client = client;
         this.protocols = protocols;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -50,7 +51,11 @@ abstract class AvailableCases extends SimulatedSqlCases {
     }
 
     void assertFails(String state, String... statements) {
-        assertThatThrownBy(() -> run(here, statements))
+        assertFails(here, state, statements);
+    }
+
+    void assertFails(SqlConnection connection, String state, String... statements) {
+        assertThatThrownBy(() -> run(connection, statements))
                 .as(String.join("; ", statements))
                 .isInstanceOfSatisfying(
                         SqlException.class,
@@ -58,7 +63,18 @@ abstract class AvailableCases extends SimulatedSqlCases {
                                 assertThat(error.state().code())
                                         .as(error.getMessage())
                                         .isEqualTo(state));
-        run(here, "rollback");
+        run(connection, "rollback");
+    }
+
+    void runCleaner() {
+        var _ =
+                on(
+                        there.process(),
+                        () -> {
+                            there.process().removeUnusedStorage(new Database.LockTimeout(1_000));
+                            return true;
+                        });
+        pass(1);
     }
 
     void cut() {

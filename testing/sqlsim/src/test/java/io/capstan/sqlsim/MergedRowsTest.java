@@ -228,6 +228,9 @@ class MergedRowsTest extends AvailableCases {
                 "select money, wide from t order by id",
                 "23.61|1999999999999999999999999999999.999 999.99|NaN");
         assertFails("22003", "update t set wide = wide + 'NaN' where id = 1");
+        assertFails("22003", "update t set money = money - 1 where id = 2");
+        run(here, "update t set money = 9 where id = 2");
+        pass(1);
         apart("update t set money = 0, wide = 1", "update t set money = money - 0.25");
         run(here, "alter table t alter money type numeric(9,3)");
         pass(2);

@@ -4,6 +4,7 @@ import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.ClusterId;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.node.Protocols;
@@ -86,7 +87,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             NodeSessions local,
             PeerSessions peers,
             JobLeases leases,
-            String nodeName) {
+            String nodeName,
+            ClusterId cluster) {
         this.local = local;
         this.peers = peers;
         memory =
@@ -115,7 +117,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                         spareValues);
         engine = new Engine(environment, environment);
         client.stopWaitingForAbsentNodes();
-        keyspaces = new Keyspaces(client, Protocols.REGISTRY, nodeName);
+        keyspaces = new Keyspaces(client, Protocols.REGISTRY, nodeName, cluster.value());
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
         batches = new BatchReplay(client, keyspaces);
@@ -171,6 +173,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             client.runtime().sleep(NodeRefresh.INTERVAL);
             if (isClosed) return;
             refresh.runRound();
+            if (refresh.takeWorkForCleaner()) requestJobs();
         }
     }
 

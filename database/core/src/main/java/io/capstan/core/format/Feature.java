@@ -287,7 +287,10 @@ public enum Feature {
     DECIMAL_COUNTERS(15),
     /// The cursors of available SQL tables in sinks and in the log of a backup. An older node could
     /// not read them.
-    MERGED_ROW_FEEDS(15);
+    MERGED_ROW_FEEDS(15),
+    /// Unique keys, foreign keys and bounded counters of available SQL tables, and the rows about
+    /// lost replicas. An older node would not keep the constraints.
+    AVAILABLE_CONSTRAINTS(15);
 
     private final int since;
 

@@ -30,6 +30,9 @@ public final class Cells {
     /// Keeps an expiry within the range of the hybrid clock: the year 2500.
     private static final long MAX_EXPIRY_SECONDS = 16_725_225_600L;
 
+    /// What an encoded cell has beside its element and value.
+    private static final int MAX_HEADER_BYTES = 40;
+
     private final List<Cell> cells;
 
     private Cells(List<Cell> cells) {
@@ -190,6 +193,14 @@ public final class Cells {
             before = cell;
         }
         return out.take();
+    }
+
+    /// Costs less than [#encode].
+    public long encodedBytesAtMost() {
+        long bytes = MAX_HEADER_BYTES;
+        for (Cell cell : cells)
+            bytes += (long) MAX_HEADER_BYTES + cell.element().length() + cell.value().length();
+        return bytes;
     }
 
     /// Encodings of at most `maxBytes` each that merge to these cells, if no single one is larger.

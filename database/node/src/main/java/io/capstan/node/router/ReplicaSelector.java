@@ -13,6 +13,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.cell.Debit;
 import io.capstan.node.catalog.Catalog;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,13 @@ final class ReplicaSelector {
 
     /// Why no member may be asked; empty if one may.
     Optional<Refusal> refusal(Request request, ShardDescriptor shard) {
+        Debit debit = Debit.in(request.operation());
+        if (debit != null
+                && shard.nodeOf(debit.replica())
+                        .filter(node -> context.liveness(node) != Liveness.DEAD)
+                        .isEmpty())
+            return Refusal.refused(
+                    ErrorCode.CONTEXT_AHEAD, "the debit names a replica that is out of reach");
         if (!isLocal(request, shard)) return Optional.empty();
         LocalMajority local = localMajority(shard);
         if (!local.members().isEmpty()) return Optional.empty();
@@ -80,10 +88,13 @@ final class ReplicaSelector {
 
     /// The presumed leader for requests that only it can answer well; a local replica for a weak
     /// read, and if the shard needs no leader; else the members in turn, first those considered
-    /// alive whose breaker is closed, and of those the nearest. A digest request names its replica.
+    /// alive whose breaker is closed, and of those the nearest. A digest request or a debit names
+    /// its replica.
     NodeId select(RoutedRequest each, ShardDescriptor shard, long nowNanos) {
         if (each.request.operation() instanceof Query.Digest digest)
             return shard.nodeOf(digest.replica()).orElseThrow();
+        Debit debit = Debit.in(each.request.operation());
+        if (debit != null) return shard.nodeOf(debit.replica()).orElseThrow();
         NodeId leader = presumedLeader(shard);
         boolean weak =
                 each.request.operation() instanceof Query

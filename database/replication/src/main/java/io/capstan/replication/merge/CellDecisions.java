@@ -5,6 +5,7 @@ import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
@@ -17,10 +18,13 @@ import io.capstan.core.version.VersionedRow;
 import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.Debit;
 import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.kernel.cell.Increments;
 import io.capstan.kernel.cell.RowWeight;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -82,6 +86,8 @@ final class CellDecisions {
             Command.ConditionalWrite operation,
             CellWrite decoded,
             Function<Bytes, @Nullable VersionedRow> rowOf) {
+        Debit debit = Debit.in(operation);
+        if (debit != null) return debit(request, debit, decoded, rowOf);
         CellWrite write = sizes.withExpiredDeleted(decoded, rowOf);
         boolean counts =
                 write.room().isEmpty()
@@ -102,7 +108,29 @@ final class CellDecisions {
         if (refused == null) refused = sizes.admit(write, rowOf);
         if (refused == null && !write.onlyAsks())
             return Optional.of(counts ? withTotals(write, operation.tag(), rowOf) : write);
-        state.out.reply(request.id(), refused == null ? hasRoom() : refused);
+        state.out.reply(request.id(), refused == null ? withoutWrite(Result.WRITTEN) : refused);
+        return Optional.empty();
+    }
+
+    private Optional<CellWrite> debit(
+            Request request,
+            Debit debit,
+            CellWrite put,
+            Function<Bytes, @Nullable VersionedRow> rowOf) {
+        Map.Entry<Bytes, Cells> row = put.rows().entrySet().iterator().next();
+        Optional<CellWrite> write =
+                Optional.ofNullable(rowOf.apply(row.getKey()))
+                        .filter(_ -> debit.replica().equals(state.self))
+                        .flatMap(held -> debit.apply(row.getValue(), CellRows.cellsOf(held)))
+                        .map(sum ->
+                                new CellWrite(
+                                        Collections.singletonMap(row.getKey(), sum), Bytes.EMPTY));
+        NodeOutcome failure =
+                write.isPresent()
+                        ? sizes.admit(write.get(), rowOf)
+                        : withoutWrite(new Result.ConditionFailed(row.getKey(), List.of()));
+        if (failure == null) return write;
+        state.out.reply(request.id(), failure);
         return Optional.empty();
     }
 
@@ -132,9 +160,9 @@ final class CellDecisions {
         return null;
     }
 
-    private Outcome.Done hasRoom() {
+    private Outcome.Done withoutWrite(Result result) {
         var nothing = new ReadPosition(new Position.SeenEvents(VectorClock.EMPTY), HybridTime.ZERO);
-        return new Outcome.Done(Result.WRITTEN, state.shard(), nothing, state.now.hybrid());
+        return new Outcome.Done(result, state.shard(), nothing, state.now.hybrid());
     }
 
     private @Nullable Refusal refusalOfIncrements(Command.ConditionalWrite operation) {

@@ -9,6 +9,7 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.CellRows;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.Debit;
 import io.capstan.kernel.cell.ForgottenDeletions;
 import io.capstan.kernel.cell.Increments;
 import io.capstan.kernel.cell.RowRoom;
@@ -67,6 +68,9 @@ public record CellWrite(Map<Bytes, Cells> rows, Bytes room) {
         Cells cells = Cells.decodeUntrusted(put.value());
         if (cells.hasRangeDeletion() && !CellKeys.isHead(put.key()))
             throw new MalformedDataException("only a head row deletes ranges");
+        if (Debit.isContext(put.context()) && Debit.isWellFormed(cells)) return cells;
+        if (Debit.isContext(put.context()))
+            throw new MalformedDataException("a debit is one cell with a positive amount");
         if (Increments.areIn(cells) == put.context().equals(roomOf(put)))
             throw new MalformedDataException("exactly the puts with increments have a context");
         return cells;

@@ -5,6 +5,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
@@ -23,8 +24,11 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.kernel.cell.LostReplicaRows;
 import io.capstan.kernel.members.MembershipTransition;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -119,11 +123,10 @@ public final class DescriptorUpdates {
                         lastCall,
                         state.now.hybrid().plusMillis(CHANGE_TIMEOUT_MILLIS));
         Bytes row = ShardDescriptorCodec.INSTANCE.encode(state.descriptor);
+        List<Mutation> puts = new ArrayList<>(asker.isPresent() ? lossesIn(next) : List.of());
+        puts.add(new Mutation.Put(key, ShardDescriptorCodec.INSTANCE.encode(next)));
         Command change =
-                new Command.ConditionalWrite(
-                        tag,
-                        List.of(new Condition.ValueIs(key, row)),
-                        List.of(new Mutation.Put(key, ShardDescriptorCodec.INSTANCE.encode(next))));
+                new Command.ConditionalWrite(tag, List.of(new Condition.ValueIs(key, row)), puts);
         pendingChange = new PendingChange(tag.id(), next, asker);
         state.out.call(
                 new Request(
@@ -136,6 +139,19 @@ public final class DescriptorUpdates {
                         SessionToken.NONE,
                         TraceContext.NONE,
                         change));
+    }
+
+    /// A request takes a replica from those that count only if its data are lost.
+    private List<Mutation> lossesIn(ShardDescriptor requested) {
+        if (state.policy.conflict() != ConflictRule.CELLS
+                || !state.version.allows(Feature.AVAILABLE_CONSTRAINTS)) return List.of();
+        return MembershipTransition.caughtUpReplicas(state.descriptor).stream()
+                .filter(replica -> requested.nodeOf(replica).isEmpty())
+                .<Mutation>map(replica ->
+                        new Mutation.Put(
+                                LostReplicaRows.key(state.shard(), replica),
+                                Bytes.ofLong(requested.epoch())))
+                .toList();
     }
 
     /// The system group has answered a change of the shard's row.

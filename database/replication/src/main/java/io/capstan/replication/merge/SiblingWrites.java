@@ -13,6 +13,7 @@ import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.cell.Debit;
 import io.capstan.kernel.cell.RowWeight;
 import io.capstan.kernel.log.FetchRequest;
 import io.capstan.kernel.log.FetchResult;
@@ -159,7 +160,7 @@ public final class SiblingWrites {
         RowLookup each = new RowLookup(request, operation, crdts.horizon(), log.applied());
         each.cells = write;
         if (isLate) each.heads = write.rows().keySet().stream().map(CellKeys::headOf).toList();
-        if (write.hasIncrements()) fetch(each, each.keys());
+        if (write.hasIncrements() || Debit.in(operation) != null) fetch(each, each.keys());
         else readWeights(each);
     }
 

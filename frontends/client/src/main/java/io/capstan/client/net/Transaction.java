@@ -183,6 +183,12 @@ public final class Transaction implements AutoCloseable {
         port.run(core::onlyHoldLocks);
     }
 
+    /// See [TransactionCore#checkAbsentLocks].
+    @Internal
+    public void checkAbsentLocks() {
+        port.run(core::checkAbsentLocks);
+    }
+
     /// See [TransactionCore#confirmLock].
     @Internal
     public CompletionStage<LockedRows> confirmLockAsync(Table table, Bytes key) {

@@ -162,6 +162,12 @@ final class CellDifference {
                     column,
                     Counters.assignment(row.encoded(column), RowCells.elements(before, column)),
                     0);
+        else if (Counters.hasOverflowed(column, before))
+            throw SqlErrors.of(
+                            SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+                            "concurrent increments have taken counter \"%s\" past the end of its type",
+                            column.name())
+                    .withHint("Assign it a constant, in a table with updates = 'assigned'.");
         else
             count(
                     column,

@@ -10,6 +10,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.inverted.InvertedPart;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableDefinition;
@@ -17,13 +18,14 @@ import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// What an available table stores of an index: its first parts, as long as they are columns of the
 /// primary key or one other `column`. Columns merge separately, so nobody might have written the
-/// entry for a combination of two.
+/// entry for a combination of two. Those of a foreign key merge together, so its index has all.
 ///
 /// Invariants
 /// 1. Whoever writes the column's cell has written its entries before, with that timestamp.
@@ -34,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 public record CellIndex(TableDefinition table, IndexDefinition stored, int column) {
     /// Empty if it begins with an expression, a counter or a set.
     public static Optional<CellIndex> of(TableDefinition table, IndexDefinition index) {
-        if (index.isPrimary() || !index.isMaintained()) return Optional.empty();
+        if (index.isPrimary()
+                || index.kind() == IndexDefinition.Kind.REFERENCED
+                || !index.isMaintained()) return Optional.empty();
         List<Integer> key = table.primaryKey().map(IndexDefinition::columns).orElse(List.of());
         MergedColumns merged = MergedColumns.of(table);
         List<IndexDefinition.Part> parts = new ArrayList<>();
@@ -43,7 +47,7 @@ public record CellIndex(TableDefinition table, IndexDefinition stored, int colum
             boolean changes = !key.contains(part.column());
             if (part.expression() != null
                     || merged.contains(part.column())
-                    || (changes && column != Cell.ROW)) break;
+                    || (changes && column != Cell.ROW && !index.isHidden())) break;
             if (changes) column = part.column();
             parts.add(part);
         }
@@ -61,6 +65,41 @@ public record CellIndex(TableDefinition table, IndexDefinition stored, int colum
                                         null)
                                 .with(index.state()),
                         column));
+    }
+
+    /// The index that finds the children of a foreign key.
+    public static CellIndex of(TableDefinition child, ForeignKey key) {
+        return child.allIndexes().stream()
+                .filter(index ->
+                        index.kind() == IndexDefinition.Kind.REFERENCING
+                                && index.columns().equals(key.columns()))
+                .findFirst()
+                .flatMap(index -> of(child, index))
+                .orElseThrow();
+    }
+
+    /// Whether the write that goes with an entry of this timestamp has reached the row, or could no
+    /// longer win there.
+    public boolean isOvertaken(long timestamp, Cells row) {
+        ColumnValue winner = column == Cell.ROW ? null : ColumnValues.of(row, column).winner();
+        return (winner != null
+                        && winner.timestamp() >= timestamp
+                        && !winner.has(ColumnValue.YIELDS))
+                || row.all().stream()
+                        .anyMatch(cell ->
+                                (cell.kind() == Cell.Kind.ROW_DELETION
+                                                && cell.timestamp() >= timestamp)
+                                        || (cell.column() == column
+                                                && ColumnValue.timestampOf(cell) == timestamp));
+    }
+
+    /// Whether two states of a row have their indexed values from the same write.
+    public boolean hasSameWriter(Cells one, Cells other) {
+        return Objects.equals(RowCells.marker(one), RowCells.marker(other))
+                && (column == Cell.ROW
+                        || Objects.equals(
+                                ColumnValues.of(one, column).winner(),
+                                ColumnValues.of(other, column).winner()));
     }
 
     /// The value of a row's entries.

@@ -5,6 +5,7 @@ import io.capstan.core.shard.KeyHash;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.kernel.cell.CellKeys;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvPage;
@@ -69,6 +70,14 @@ public final class CellLayout {
     /// written.
     public static Bytes oldestVersion(Bytes shardStart) {
         return head(hashOf(shardStart).longAt(0), StorageKeys.CATALOG_VERSION);
+    }
+
+    /// The partition with the marks of a foreign key's deleted parents. It is in the shard of the
+    /// key's index.
+    public static Bytes parentMarks(TableDefinition child, ForeignKey key) {
+        return head(
+                KeyHash.of(StorageKeys.prefix(CellIndex.of(child, key).stored().storageId())),
+                StorageKeys.parentMarks(key.oid()));
     }
 
     private static boolean isOrdered(TableDefinition table, Bytes key) {

@@ -21,7 +21,9 @@ public record Conflict(int column, Kind kind, long count, Side lost, Side kept) 
         DELETED,
         /// Stands for at least `count` conflicts for which the row had no room. It has only the
         /// time of the latest.
-        DISCARDED
+        DISCARDED,
+        /// The parent of its row was deleted.
+        ORPHANED
     }
 
     /// One of the two writes.

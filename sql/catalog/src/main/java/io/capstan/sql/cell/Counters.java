@@ -42,13 +42,28 @@ final class Counters {
                 .withHint("Assign a constant, in a table with updates = 'assigned'.");
     }
 
-    static Object sum(SqlType type, @Nullable ColumnValue assigned, List<Cell> totals) {
+    /// A replica can have a decrement before the increment that has allowed it. It shows the
+    /// `bound` meanwhile.
+    static @Nullable Object sum(
+            SqlType type,
+            @Nullable ColumnValue assigned,
+            List<Cell> totals,
+            @Nullable CounterBound bound) {
+        Object exact = exactSum(type, assigned, totals);
+        if (!(exact instanceof BigDecimal sum)) return exact;
+        return within(type, bound == null ? sum : sum.max(bound.amountOf(bound.least())));
+    }
+
+    /// A decimal, unless it is NULL or not finite.
+    static @Nullable Object exactSum(
+            SqlType type, @Nullable ColumnValue assigned, List<Cell> totals) {
+        if (assigned == null && totals.isEmpty()) return null;
         BigDecimal sum = BigDecimal.ZERO;
         Cells replaced = Cells.NONE;
         if (assigned != null) {
             var in = new WireReader(Objects.requireNonNull(assigned.content()));
             Object first = ValueEncoding.read(in, type);
-            if (first instanceof Double notFinite) return notFinite;
+            if (first instanceof Double || (first == null && totals.isEmpty())) return first;
             if (first != null)
                 sum =
                         first instanceof Long integer
@@ -58,7 +73,25 @@ final class Counters {
         }
         for (Cell total : totals)
             sum = sum.add(gain(replaced.find(total.column(), total.element()), total));
-        return within(type, sum);
+        return sum;
+    }
+
+    /// Then it shows the end of its type, and a difference from that would not show. A bigint wraps
+    /// around instead.
+    static boolean hasOverflowed(TableColumn column, Cells row) {
+        SqlType type = column.type();
+        if (type.equals(SqlType.INT8)
+                || !(exactSum(
+                                type,
+                                ColumnValues.of(row, column.number()).winner(),
+                                RowCells.elements(row, column))
+                        instanceof BigDecimal sum)) return false;
+        Object shown = within(type, sum);
+        return sum.compareTo(
+                        shown instanceof Long integer
+                                ? BigDecimal.valueOf(integer)
+                                : (BigDecimal) shown)
+                != 0;
     }
 
     /// Concurrent increments can pass the end of the type. An error would make the row unreadable.

@@ -13,6 +13,7 @@ import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvCells;
+import io.capstan.sql.store.KvOwners;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Converts between the rows of an available table and their cells.
@@ -42,10 +44,12 @@ public final class RowCells {
     private final TableDefinition table;
     private final MergedColumns merged;
     private final List<CellIndex> indexes;
+    private final CellConstraints constraints;
 
     public RowCells(TableDefinition table) {
         this.table = table;
         merged = MergedColumns.of(table);
+        constraints = CellConstraints.of(table);
         indexes =
                 table.allIndexes().stream()
                         .flatMap(index -> CellIndex.of(table, index).stream())
@@ -54,6 +58,10 @@ public final class RowCells {
 
     public TableDefinition table() {
         return table;
+    }
+
+    public CellConstraints constraints() {
+        return constraints;
     }
 
     public List<CellIndex> indexes() {
@@ -128,7 +136,11 @@ public final class RowCells {
         if (merged.counters().contains(column.number()))
             return RowFields.encode(
                     type,
-                    Counters.sum(type, ColumnValues.of(cells, column.number()).winner(), elements));
+                    Counters.sum(
+                            type,
+                            ColumnValues.of(cells, column.number()).winner(),
+                            elements,
+                            constraints.boundOf(column.number())));
         List<@Nullable Object> members = new ArrayList<>();
         for (Cell cell : elements) members.add(RowFields.decode(type.element(), cell.value()));
         return RowFields.encode(type, ArrayValue.of(members));
@@ -194,10 +206,14 @@ public final class RowCells {
 
     /// What makes the edit take effect; empty if it changes nothing.
     public Optional<KvCells.RowWrite> write(RowEdit edit, CellWriter writer) {
-        var difference = new CellDifference(this, merged, edit, writer);
+        var difference =
+                new CellDifference(this, merged, constraints.withOrderedIntents(edit), writer);
         Cells cells = difference.cells();
         if (cells.isEmpty()) return Optional.empty();
-        int bytes = cells.encode().length();
+        int bytes =
+                cells.encodedBytesAtMost() > RequestLimits.MAX_VALUE_BYTES
+                        ? cells.encode().length()
+                        : 0;
         if (bytes > RequestLimits.MAX_VALUE_BYTES)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
@@ -222,12 +238,14 @@ public final class RowCells {
                         cells,
                         added,
                         removed,
-                        difference.conflicts));
+                        difference.conflicts,
+                        Bytes.EMPTY));
     }
 
     /// For a load: the row, which replaces all with lower timestamps, and its index entries. Null
     /// deletes it. Timestamps begin at 1.
-    public List<Mutation.Put> replacing(Bytes key, @Nullable Bytes row, long timestamp) {
+    public List<Mutation.Put> replacing(
+            Bytes key, @Nullable Bytes row, long timestamp, Supplier<KvOwners.Members> members) {
         Cells cells =
                 new CellDifference(
                                 this,
@@ -235,6 +253,8 @@ public final class RowCells {
                                 new RowEdit(key, Cells.NONE, row, row, List.of()),
                                 new CellWriter(timestamp, 0, null))
                         .cells();
+        for (CounterBound bound : constraints.bounds())
+            cells = cells.merge(Regrant.ofNewRow(bound, cells, members.get().of(storedKey(key))));
         List<Mutation.Put> puts = new ArrayList<>();
         puts.add(
                 new Mutation.Put(

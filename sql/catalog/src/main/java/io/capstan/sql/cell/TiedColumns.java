@@ -2,6 +2,7 @@ package io.capstan.sql.cell;
 
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import java.util.ArrayList;
@@ -9,8 +10,8 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The columns that a CHECK or a generated column ties together. A write of one writes all, so the
-/// merged row keeps the constraint.
+/// The columns that a CHECK, a foreign key or a generated column ties together. A write of one
+/// writes all, so the merged row keeps the constraint.
 final class TiedColumns {
     private TiedColumns() {}
 
@@ -19,6 +20,7 @@ final class TiedColumns {
         List<BitSet> groups = new ArrayList<>();
         for (CheckConstraint check : table.checks())
             join(groups, table, check.condition().columns().stream());
+        for (ForeignKey key : table.foreignKeys()) join(groups, table, key.columns().stream());
         for (TableColumn column : table.columns())
             if (column.defaultValue() instanceof ColumnDefault.Generated generated)
                 join(

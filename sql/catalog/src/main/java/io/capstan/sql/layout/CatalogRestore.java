@@ -112,7 +112,9 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
         TableDefinition restored = table.withVersion(version());
         // Its rows and entries were saved at different times.
         for (IndexDefinition index : table.allIndexes())
-            if (table.hasCells() && !index.isPrimary())
+            if (table.hasCells()
+                    && !index.isPrimary()
+                    && index.kind() != IndexDefinition.Kind.REFERENCED)
                 restored = restored.with(index.with(IndexDefinition.State.FILLING));
         writeEntry(restored);
         writeVersionRow(table, Bytes.ofLong(version()));

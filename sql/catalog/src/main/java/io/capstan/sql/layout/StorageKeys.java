@@ -1,6 +1,7 @@
 package io.capstan.sql.layout;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyHash;
 import io.capstan.core.wire.WireWriter;
 
 /// The layout of a keyspace. Every key starts with a storage id of four bytes, which names the rows
@@ -105,6 +106,16 @@ public final class StorageKeys {
     /// Is only locked, by who gives an object this name.
     public static Bytes nameLock(String name) {
         return SCHEMA_GATE.concat(Bytes.utf8(name));
+    }
+
+    /// Is only locked, by an ordered write of this row of an available table.
+    public static Bytes orderedRow(Bytes rowKey) {
+        return internal('R').concat(Bytes.ofLong(KeyHash.of(rowKey)));
+    }
+
+    /// It is in the keyspace of the available table that has the foreign key.
+    public static Bytes parentMarks(int foreignKeyOid) {
+        return internal('P').concat(prefix(foreignKeyOid));
     }
 
     public static Bytes advisoryOwner(Bytes name) {

@@ -39,6 +39,9 @@ public interface KvLocks {
     /// For a transaction that will not commit: its locks outlast time limits and deadlocks.
     void onlyHold();
 
+    /// Makes the commit fail if its lock on an absent key was lost. No round trip.
+    default void requireLocksOfAbsentKeys() {}
+
     /// Holds shared locks until the transaction ends, together with other transactions of the node,
     /// so that most calls need no request. No commit verifies them.
     Sharing share(SharedKeys keys);

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 public interface KvReplicaReads {
     List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys, ReadLevel level);
 
+    /// The same for rows that need not fit together.
+    List<@Nullable Bytes> getEach(String keyspace, List<Bytes> keys, ReadLevel level);
+
     KvPage scan(KvScan scan, ReadLevel level);
 
     /// For a row that is read before and after the others. Its shard may advance meanwhile, but not

@@ -52,6 +52,11 @@ final class TrackedLocks implements KvLocks {
     }
 
     @Override
+    public void requireLocksOfAbsentKeys() {
+        store.locks().requireLocksOfAbsentKeys();
+    }
+
+    @Override
     public void onlyHold() {
         store.locks().onlyHold();
     }

@@ -2,7 +2,9 @@ package io.capstan.sql.ddl;
 
 import io.capstan.core.format.Feature;
 import io.capstan.core.locality.Placement;
+import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.cell.CellIndex;
+import io.capstan.sql.cell.CounterBound;
 import io.capstan.sql.cell.HashedPrefix;
 import io.capstan.sql.cell.MergeCard;
 import io.capstan.sql.error.Notice;
@@ -11,6 +13,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.SqlCatalog;
@@ -22,10 +25,13 @@ import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The rules for the definitions of tables whose rows merge by column.
 record AvailableTables(SchemaEdit edit) {
@@ -33,9 +39,9 @@ record AvailableTables(SchemaEdit edit) {
     static List<String> obstacles(TableDefinition table) {
         List<String> found = new ArrayList<>();
         for (IndexDefinition index : table.indexes())
-            if (!index.isPrimary() && index.kind() != IndexDefinition.Kind.PLAIN)
+            if (index.isCheckedLater())
                 found.add(
-                        (index.isExclusion() ? "exclusion constraint" : "unique key")
+                        (index.isExclusion() ? "exclusion constraint" : "deferrable key")
                                 + " \""
                                 + index.name()
                                 + "\" needs one order of all writes");
@@ -67,7 +73,73 @@ record AvailableTables(SchemaEdit edit) {
                                                 + column.name()
                                                 + "\""));
         }
+        if (table.checks().stream()
+                .anyMatch(check ->
+                        !Collections.disjoint(check.condition().columns(), merged.counters())
+                                && !isBound(table, check)))
+            found.add(
+                    "a counter can have only a validated lower bound, such as CHECK (n >= 0), in a multi_primary table and with an integer type or numeric(p,s)");
         return found;
+    }
+
+    private static boolean isBound(TableDefinition table, CheckConstraint check) {
+        return check.validated()
+                && "multi_primary"
+                        .equals(
+                                TableOptions.of(table.storage().options())
+                                        .ofPolicy()
+                                        .get("replication"))
+                && CounterBound.of(table, check).isPresent();
+    }
+
+    /// Why the foreign key cannot be kept between these kinds of table, in words that follow its
+    /// name.
+    static Optional<String> obstacle(
+            TableDefinition child, ForeignKey key, TableDefinition parent) {
+        if (Stream.of(child, parent)
+                .anyMatch(
+                        table -> !table.hasCells() && !table.storage().keyspace().transactional()))
+            return Optional.of("needs transactions");
+        if (!child.hasCells())
+            return Optional.of("cannot lead from a consistent table to an available one")
+                    .filter(_ -> parent.hasCells());
+        if (parent.isPartitioned())
+            return Optional.of("cannot lead from an available table to a partitioned one");
+        if (!parent.hasCells()) return Optional.empty();
+        if (key.onDelete() != ForeignKey.Action.CASCADE)
+            return Optional.of(
+                    "needs ON DELETE CASCADE, since the deletion of an available parent cannot see all its children");
+        if (parent.primaryKey().filter(index -> index.oid() == key.parentIndexOid()).isEmpty())
+            return Optional.of("must refer to the primary key of its available parent");
+        return Optional.of("cannot be NOT VALID with an available parent")
+                .filter(_ -> !key.validated());
+    }
+
+    void requireVersionFor(TableDefinition table) {
+        if (!CellConstraints.of(table).isEmpty())
+            edit.database()
+                    .store()
+                    .require(
+                            Feature.AVAILABLE_CONSTRAINTS,
+                            "a unique key, foreign key or bounded counter in an available table");
+    }
+
+    private void warnOfParents(@Nullable TableDefinition old, TableDefinition table) {
+        for (ForeignKey key : table.foreignKeys()) {
+            TableDefinition parent = edit.table(key.parentOid());
+            if (!parent.hasCells()
+                    && (old == null || !old.constraintOids().containsValue(key.oid())))
+                edit.notice(
+                        Notice.warning(
+                                SqlState.WARNING,
+                                "deleting a row of \""
+                                        + parent.name()
+                                        + "\" or changing its key now needs all replicas of \""
+                                        + table.name()
+                                        + "\", because of foreign key \""
+                                        + key.name()
+                                        + "\""));
+        }
     }
 
     private static boolean isNumeric(SqlType type) {
@@ -79,8 +151,14 @@ record AvailableTables(SchemaEdit edit) {
         if (table.primaryKey().filter(key -> key.uses(column.number())).isPresent())
             uses.add("the primary key");
         for (CheckConstraint check : table.checks())
-            if (check.condition().columns().contains(column.number()))
+            if (check.condition().columns().contains(column.number()) && !isBound(table, check))
                 uses.add("check constraint \"" + check.name() + "\"");
+        for (IndexDefinition index : table.indexes())
+            if (CellConstraints.isUniqueKey(index) && index.uses(column.number()))
+                uses.add("unique key \"" + index.name() + "\"");
+        for (ForeignKey key : table.foreignKeys())
+            if (key.columns().contains(column.number()))
+                uses.add("foreign key \"" + key.name() + "\"");
         if (column.defaultValue() instanceof ColumnDefault.Generated
                 || !table.columnsGeneratedFrom(column.number()).isEmpty())
             uses.add("the expression of a generated column");
@@ -117,6 +195,8 @@ record AvailableTables(SchemaEdit edit) {
                 edit.database()
                         .store()
                         .require(Feature.DECIMAL_COUNTERS, "a counter of type numeric");
+            requireVersionFor(now);
+            warnOfParents(old, now);
             String card = MergeCard.linesOf(now);
             if (old == null || !card.equals(MergeCard.linesOf(old)))
                 edit.notice(Notice.of("concurrent writes to " + now.name() + card));

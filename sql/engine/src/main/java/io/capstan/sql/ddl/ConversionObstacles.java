@@ -4,6 +4,7 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.SqlCatalog;
@@ -27,6 +28,7 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
         table.indexes().forEach(index -> ofIndex(index).ifPresent(all::add));
         if (target.keyspace().hasCells())
             all.addAll(AvailableTables.obstacles(table.withStorage(target)));
+        all.addAll(ofForeignKeys());
         if (!target.keyspace().transactional()) {
             if (table.declaredPrimaryKey().isEmpty()) all.add("it lacks a primary key");
             usersOfTransactions().forEach(each -> all.add(each + NEEDS_TRANSACTIONS));
@@ -40,6 +42,8 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                         .hasPlacedPartitions(table.storage().keyspace().name()))
             all.add(
                     "some partitions have places of their own, which capstan directory reset removes");
+        if (all.isEmpty() && target.keyspace().hasCells())
+            new AvailableTables(edit).requireVersionFor(table.withStorage(target));
         if (all.isEmpty()) return;
         throw SqlErrors.of(
                         SqlState.FEATURE_NOT_SUPPORTED,
@@ -68,16 +72,33 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                 named("index", index.name()) + " needs transactions, or rows that merge by column");
     }
 
+    private List<String> ofForeignKeys() {
+        List<String> all = new ArrayList<>();
+        TableDefinition converted = table.withStorage(target);
+        for (ForeignKey key : table.foreignKeys())
+            AvailableTables.obstacle(
+                            converted,
+                            key,
+                            key.parentOid() == table.oid()
+                                    ? converted
+                                    : edit.table(key.parentOid()))
+                    .ifPresent(why -> all.add(named("foreign key", key.name()) + " " + why));
+        for (SqlCatalog.Reference from : edit.catalog().referencesTo(table.oid()))
+            if (from.child().oid() != table.oid())
+                AvailableTables.obstacle(from.child(), from.key(), converted)
+                        .ifPresent(why ->
+                                all.add(
+                                        named("foreign key", from.key().name())
+                                                + named(" of table", from.child().name())
+                                                + " "
+                                                + why));
+        return all;
+    }
+
     private List<String> usersOfTransactions() {
         List<String> all = new ArrayList<>();
         SqlCatalog catalog = edit.catalog();
 
-        table.foreignKeys().forEach(key -> all.add(named("foreign key", key.name())));
-        for (SqlCatalog.Reference from : catalog.referencesTo(table.oid()))
-            if (from.child().oid() != table.oid())
-                all.add(
-                        named("foreign key", from.key().name())
-                                + named(" of table", from.child().name()));
         if (table.isPartitioned()) all.add("its PARTITION BY");
         table.traits()
                 .parentOids()

@@ -17,6 +17,7 @@ import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Checks a foreign key as written, and resolves its names.
 record ForeignKeys(SchemaEdit edit) {
@@ -26,10 +27,10 @@ record ForeignKeys(SchemaEdit edit) {
             String name,
             boolean validated) {
         TableDefinition parent = edit.requireTable(written.referencedTable());
-        if (!child.storage().keyspace().transactional()
-                || !parent.storage().keyspace().transactional()) {
+        if (Stream.of(child, parent)
+                .anyMatch(
+                        table -> !table.hasCells() && !table.storage().keyspace().transactional()))
             throw SqlException.unsupported("a foreign key from or to a table without transactions");
-        }
         TemporaryEdits.requireFittingParent(edit, child, parent);
         if (child.isPartitioned() && !validated)
             throw SqlErrors.of(
@@ -77,6 +78,11 @@ record ForeignKeys(SchemaEdit edit) {
                         timing(written),
                         validated);
         requireMatchingTypes(child, key, parent);
+        AvailableTables.obstacle(child, key, parent)
+                .ifPresent(why -> {
+                    throw SqlErrors.of(
+                            SqlState.FEATURE_NOT_SUPPORTED, "foreign key \"%s\" %s", name, why);
+                });
         for (String column : written.setOnDelete())
             if (!columns.containsAll(numbers(child, List.of(column))))
                 throw SqlErrors.of(

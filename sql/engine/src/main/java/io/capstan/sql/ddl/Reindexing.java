@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -10,6 +11,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.transaction.AvailableStorage;
 import io.capstan.sql.table.write.TableBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,6 +108,11 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
         List<Integer> storageIds = new ArrayList<>();
         for (IndexDefinition index : old.allIndexes()) {
             if (index.isPrimary() || !chosen.test(index)) continue;
+            if (old.hasCells() && CellConstraints.enforces(index)) {
+                // Its writers rely on the storage at every moment.
+                new AvailableStorage(edit.database(), old).fill(List.of(index.storageId()));
+                continue;
+            }
             storageIds.add(edit.newStorageId(old, index.parts()));
             table = table.with(index.withStorageId(storageIds.getLast()));
         }

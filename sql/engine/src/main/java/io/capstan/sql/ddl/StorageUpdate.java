@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.RowCursor;
@@ -12,6 +13,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.StoppedTables;
 import io.capstan.sql.table.transaction.StoredConflicts;
+import io.capstan.sql.table.transaction.TableShares;
 import io.capstan.sql.table.write.DeferrableKeys;
 import io.capstan.sql.table.write.ExclusionChecks;
 import io.capstan.sql.table.write.RowRules;
@@ -88,6 +90,8 @@ final class StorageUpdate {
                 !sameKey
                         || moved
                         || TypeRules.changesKeys(old, table)
+                        || (table.hasCells()
+                                && CellConstraints.of(table).exceed(CellConstraints.of(old)))
                         || (recomputation != null && recomputation.tableOid() == table.oid());
         if (old.hasCells() && !moved && copiesAvailableTable(old, table, isRewritten)) return;
         if (isRewritten) {
@@ -150,7 +154,9 @@ final class StorageUpdate {
             if (awaitsDrop) stopped.awaitAllNodes(old);
             return false;
         }
+        CellConstraints.of(old).requireChecked();
         TableDefinition copy = new AvailableTables(edit).withNewKeyspace(table);
+        var _ = new TableShares(edit.database(), old).requireNoneFrozen(before);
         rewrite(old, copy);
         long incomplete = new StoredConflicts(edit.database(), old).copyTo(copy);
         if (incomplete > 0)
@@ -262,8 +268,9 @@ final class StorageUpdate {
             if (!key.validated() || (held && !valuesChanged)) continue;
             edit.change().excludeWriters(table);
             TableDefinition parent = edit.table(key.parentOid());
-            (parent.isPartitioned() ? edit.catalog().withDescendants(parent) : List.of(parent))
-                    .forEach(edit.change()::excludeWriters);
+            if (!parent.hasCells())
+                (parent.isPartitioned() ? edit.catalog().withDescendants(parent) : List.of(parent))
+                        .forEach(edit.change()::excludeWriters);
             if (!isEmpty(table)) new TableBuilder(context, table).validateForeignKey(key);
         }
     }

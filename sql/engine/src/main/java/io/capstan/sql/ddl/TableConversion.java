@@ -2,9 +2,11 @@ package io.capstan.sql.ddl;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.KvConversions;
@@ -14,12 +16,15 @@ import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.transaction.TableShares;
 import io.capstan.sql.table.transaction.TableSwitch;
 import io.capstan.sql.table.write.CommandProgress;
+import io.capstan.sql.table.write.ConstraintSweep;
 import io.capstan.sql.table.write.RowCopier;
 import io.capstan.sql.table.write.TableBuilder;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Moves the rows of a table to another keyspace while its writers go on. It copies them from a
 /// feed, catches up in rounds, and stops the writers only for the last one.
@@ -115,17 +120,20 @@ final class TableConversion {
     private long convert() {
         try {
             users.begin();
+            Runnable requireNoLoss = prepareConstraints();
             edit.asOwnerOf(
                     source,
                     store.conversions().canFollow(keyspace())
                             ? this::copyOnline
                             : this::copyWhileWritersWait);
+            requireNoLoss.run();
             edit.put(target);
             new DirectoryTables(edit).update(edit.catalogOfStorage());
             new AvailableTables(edit).update(edit.catalogOfStorage());
             edit.markStorageCurrent();
-            users.endWithCommit();
             edit.context().transaction().advanceSnapshot();
+            if (source.hasCells() && !target.hasCells()) requireNoOrphans();
+            users.endWithCommit();
             return copiedRows;
         } catch (RuntimeException failure) {
             users.cancel();
@@ -133,6 +141,35 @@ final class TableConversion {
                 notice("this attempt has failed: " + cause.getMessage());
             throw failure;
         }
+    }
+
+    /// The copy relies on the claims of an available source, and has none of its marks or shares.
+    private Runnable prepareConstraints() {
+        if (!source.hasCells()) return () -> {};
+        CellConstraints.of(source).requireChecked();
+        Stream.concat(
+                        Stream.of(source),
+                        edit.catalog().referencesTo(source.oid()).stream()
+                                .map(SqlCatalog.Reference::child))
+                .filter(table -> !CellConstraints.of(table).isEmpty())
+                .distinct()
+                .forEach(table -> {
+                    long rows =
+                            new ConstraintSweep(edit.context(), edit.database(), table).mendKeys();
+                    if (rows > 0)
+                        notice(
+                                "rows that broke a key were removed from \""
+                                        + table.name()
+                                        + "\": "
+                                        + rows);
+                });
+        return new TableShares(edit.database(), source).requireNoneFrozen(edit.catalog());
+    }
+
+    /// No sweep will complete the cascades from the converted parent.
+    private void requireNoOrphans() {
+        for (SqlCatalog.Reference from : edit.catalog().referencesTo(target.oid()))
+            new TableBuilder(edit.context(), from.child()).validateForeignKey(from.key());
     }
 
     private void copyOnline() {

@@ -12,8 +12,10 @@ import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.session.setting.TokenSetting;
@@ -35,6 +37,7 @@ import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.StorageCleaner;
 import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
+import io.capstan.sql.table.write.ConstraintSweep;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -181,10 +184,36 @@ public final class Engine {
         List<Database> databases = databases(store, limit);
         for (Database database : databases) {
             finished &= new StorageCleaner(database, environment.minRowsToClear()).run(searches);
-            if (database.hasAvailableTables()) finished &= new IndexFilling(database).run();
+            if (database.hasAvailableTables())
+                finished &=
+                        new IndexFilling(database, table -> tendConstraints(database, table)).run();
         }
         if (searches) nextSearchMicros = environment.unixMicros() + SEARCH_INTERVAL_MICROS;
-        return conflicts.run(databases) && finished;
+        return conflicts.run(databases, this::tendConstraints) && finished;
+    }
+
+    /// In a session, since unique keys may have expressions.
+    private void tendConstraints(Database database, TableDefinition table) {
+        var request = new OpenSessionRequest(RoleGraph.FIRST, database.name(), new TreeMap<>(), 0);
+        try {
+            var session =
+                    (EngineSession) open(database.store(), request, new SilentClient(() -> false));
+            try {
+                var _ =
+                        session.runner()
+                                .run(
+                                        StatementRunner.Mode.PLANNING,
+                                        () ->
+                                                new ConstraintSweep(
+                                                                session.context(), database, table)
+                                                        .run());
+            } finally {
+                session.close();
+            }
+        } catch (SqlException failure) {
+            throw new KvException(
+                    KvException.Kind.SERIALIZATION, String.valueOf(failure.getMessage()));
+        }
     }
 
     /// Analyzes the tables that have changed enough, and removes the statistics of dropped ones. A

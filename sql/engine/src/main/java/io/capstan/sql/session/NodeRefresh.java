@@ -2,13 +2,17 @@ package io.capstan.sql.session;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.TemporaryDatabase;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvOwners;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.LocalSequences;
 import io.capstan.sql.table.transaction.SequenceBlocks;
@@ -16,6 +20,9 @@ import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.TableSwitch;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Keeps a node ready to be cut off: it has each database's catalog, and values of the sequences.
@@ -34,6 +41,11 @@ public final class NodeRefresh {
     private final Function<String, Database> databases;
     private List<String> names = List.of();
     private int roundsUntilListing;
+
+    /// The owners of bounded counters at the last listing, by keyspace.
+    private Map<String, KvOwners.Members> owners = new TreeMap<>();
+
+    private boolean hasWorkForCleaner;
 
     NodeRefresh(
             KvDatabase store,
@@ -64,9 +76,35 @@ public final class NodeRefresh {
                     blocks.refill(database);
                 });
         }
+        if (visitsAll) attempt(this::lookForUntendedTables);
         if (visitsAll) names.forEach(name -> attempt(() -> dropIfExpired(name)));
         if (visitsAll && !names.isEmpty())
             attempt(() -> roles.upgrade(databases.apply(names.getFirst())));
+    }
+
+    /// No write of this node tells its cleaner of a restore, or that an owner of shares has moved.
+    private void lookForUntendedTables() {
+        Map<String, KvOwners.Members> now = new TreeMap<>();
+        for (Database database : names.stream().map(databases).toList())
+            for (TableDefinition table : database.cachedCatalog().tablesWithPolicy()) {
+                CellConstraints constraints = CellConstraints.of(table);
+                hasWorkForCleaner |= constraints.areUnchecked();
+                if (constraints.bounds().isEmpty()) continue;
+                String keyspace = table.storage().keyspace().name();
+                KvCells cells = store.cells(database.keyspace(), database.waitLimit());
+                now.put(keyspace, cells.owners(keyspace).recent());
+                if (Objects.equals(now.get(keyspace), owners.get(keyspace))) continue;
+                cells.noteWritten(keyspace);
+                hasWorkForCleaner = true;
+            }
+        owners = now;
+    }
+
+    /// Whether a round since the last call has found some.
+    public boolean takeWorkForCleaner() {
+        boolean hadWork = hasWorkForCleaner;
+        hasWorkForCleaner = false;
+        return hadWork;
     }
 
     private void dropIfExpired(String name) {

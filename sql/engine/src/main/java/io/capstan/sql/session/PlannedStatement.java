@@ -271,7 +271,8 @@ final class PlannedStatement implements PreparedStatement {
                 hasRun(session.runner().run(mode, () -> attempt(parameters, mode)));
         if (mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE
                 && (statement instanceof Ddl.CreateIndex || statement instanceof Ddl.Reindex))
-            new IndexFilling(context.database()).completeLatest(context.settings()::notice);
+            new IndexFilling(context.database(), _ -> {})
+                    .completeLatest(context.settings()::notice);
         return result;
     }
 

@@ -40,6 +40,7 @@ final class SessionFunctions {
                 SagaStarts.register(registry);
                 ChangeFunction.register(registry);
                 ConflictFunction.register(registry);
+                ShareFunctions.register(registry);
                 LargeObjectFunctions.register(registry.volatileResult());
                 TextSearchFunctions.registerForSessions(registry);
                 SharedSnapshots.register(registry.volatileResult());

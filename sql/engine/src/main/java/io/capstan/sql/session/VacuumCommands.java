@@ -2,22 +2,29 @@ package io.capstan.sql.session;
 
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.Rights;
+import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.AllReplicas;
+import io.capstan.sql.table.transaction.IndexFilling;
 import io.capstan.sql.table.transaction.StorageCleaner;
+import io.capstan.sql.table.write.ConstraintSweep;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// VACUUM and ANALYZE. The store collects old row versions itself, so all that VACUUM has to remove
-/// is what dropped, truncated and rewritten tables have left.
+/// is what dropped, truncated and rewritten tables have left. It also tends the constraints of
+/// available tables.
 record VacuumCommands(SessionContext context) {
     /// All but ANALYZE and VERBOSE say how to treat PostgreSQL's pages, and have no effect.
     private static final String VACUUM_OPTIONS =
@@ -36,10 +43,49 @@ record VacuumCommands(SessionContext context) {
         List<Relation> named = find(vacuum.tables());
         if (analyzes) analyze(named, isOn("verbose", vacuum.options()));
         context.statistics().removeUnused();
+        for (TableDefinition table : context.names().catalog().tablesWithPolicy())
+            if (table.hasCells()
+                    && !CellConstraints.of(table).isEmpty()
+                    && mayAnalyze(table)
+                    && (named.isEmpty()
+                            || named.stream()
+                                    .anyMatch(each ->
+                                            each instanceof StoredTable its
+                                                    && its.definition().oid() == table.oid())))
+                tend(table);
         // Storage that a table has left behind belongs to no table any more.
         if (vacuum.tables().isEmpty() && !new StorageCleaner(context.database()).removeGarbage())
             context.settings()
                     .notice(Notice.of("VACUUM stopped early because a schema change is running"));
+    }
+
+    private void tend(TableDefinition table) {
+        context.transaction().verifyCatalog();
+        Consumer<TableDefinition> sweep =
+                _ -> {
+                    long rows =
+                            AllReplicas.need(
+                                    "VACUUM",
+                                    table,
+                                    new ConstraintSweep(context, context.database(), table)::run);
+                    if (rows > 0)
+                        context.settings()
+                                .notice(
+                                        Notice.warning(
+                                                SqlState.WARNING,
+                                                "rows that broke a key were removed from table \""
+                                                        + table.name()
+                                                        + "\" or from its children: "
+                                                        + rows
+                                                        + "; capstan_conflicts() lists their values"));
+                };
+        if (!CellConstraints.of(table).areUnchecked()) sweep.accept(table);
+        else
+            new IndexFilling(context.database(), sweep)
+                    .complete(table)
+                    .ifPresent(why -> {
+                        throw new KvException(KvException.Kind.UNAVAILABLE, why);
+                    });
     }
 
     void analyze(Command.Analyze analyze) {

@@ -165,7 +165,7 @@ final class Typmods {
         return (typmod - OFFSET) >> 16;
     }
 
-    private static int scale(int typmod) {
+    static int scale(int typmod) {
         int otherBits = Integer.SIZE - SCALE_BITS;
         return ((typmod - OFFSET) << otherBits) >> otherBits;
     }

@@ -10,6 +10,7 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -205,5 +206,13 @@ public final class Values {
     /// The number, or the end of a `numeric` type that it exceeds.
     public static BigDecimal clamp(SqlType type, BigDecimal number) {
         return type.typmod() == SqlType.NO_TYPMOD ? number : Typmods.clamp(type.typmod(), number);
+    }
+
+    /// The digits after the point that all values of the type have.
+    public static OptionalInt fixedScale(SqlType type) {
+        if (type.isInteger()) return OptionalInt.of(0);
+        return type.kind() == TypeKind.NUMERIC && type.typmod() != SqlType.NO_TYPMOD
+                ? OptionalInt.of(Typmods.scale(type.typmod()))
+                : OptionalInt.empty();
     }
 }

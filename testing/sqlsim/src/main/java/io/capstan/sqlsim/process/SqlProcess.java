@@ -98,7 +98,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         store =
                 new ClusterStore(
                         client,
-                        new Keyspaces(client, Protocols.REGISTRY, node.name()),
+                        new Keyspaces(client, Protocols.REGISTRY, node.name(), 0),
                         copies,
                         () -> {});
         startThread(

@@ -1,13 +1,13 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.Invariant;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.CellKeys;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellIndex;
 import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.cell.CounterBound;
 import io.capstan.sql.cell.Intent;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.cell.RowEdit;
@@ -43,6 +43,7 @@ final class AvailableRows implements RowStore {
 
     private final AvailableWrites writes;
     private final RowCells format;
+    private final Claims claims;
     private final TableDefinition table;
     private final Map<Bytes, RowEdit> locked = new LinkedHashMap<>();
     private final LinkedHashMap<Bytes, RowEdit> recent = new LinkedHashMap<>();
@@ -58,6 +59,7 @@ final class AvailableRows implements RowStore {
         this.writes = writes;
         this.table = table;
         format = new RowCells(table);
+        claims = new Claims(table);
     }
 
     RowCells format() {
@@ -71,7 +73,8 @@ final class AvailableRows implements RowStore {
 
     @Override
     public List<@Nullable Bytes> getAll(List<Bytes> keys) {
-        return values(find(keys));
+        return claims.read(
+                keys, some -> writes.ordered(format).getClaims(some), rows -> values(find(rows)));
     }
 
     private static List<@Nullable Bytes> values(List<RowEdit> rows) {
@@ -179,7 +182,7 @@ final class AvailableRows implements RowStore {
                 page.continuation());
     }
 
-    private static Bytes rowKey(TableDefinition table, Bytes pointer) {
+    static Bytes rowKey(TableDefinition table, Bytes pointer) {
         return StorageKeys.prefix(table.storage().id()).concat(pointer);
     }
 
@@ -192,13 +195,33 @@ final class AvailableRows implements RowStore {
                 : places.subMap(start, end.compareTo(start) < 0 ? start : end);
     }
 
+    /// No commit verifies it. [MarkedParents] keeps new children away instead.
     @Override
     public KvPage scanVerified(KvScan scan) {
-        throw Invariant.violation("table %s has a foreign key but no transactions", table.name());
+        return scan(scan);
     }
 
     @Override
     public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
+        return claims.read(keys, some -> writes.ordered(format).lockClaims(some), this::keep);
+    }
+
+    @Override
+    public void confirmLock(Bytes key) {
+        if (format.constraints().ordersWrites()) {
+            var _ = writes.ordered(format).order(find(List.of(key)));
+        }
+    }
+
+    void confirmShortage(Bytes key, CounterBound bound) {
+        RowEdit row = find(List.of(key)).getFirst();
+        if (row.inserted() == null
+                && !format.constraints()
+                        .assigns(row.with(row.row(), intents.getOrDefault(key, List.of())), bound))
+            writes.ordered(format).confirmShortage(row, bound);
+    }
+
+    private List<@Nullable Bytes> keep(List<Bytes> keys) {
         List<RowEdit> rows = find(keys);
         for (RowEdit row : rows)
             if (writes.held().get(row.key()) == null && locked.put(row.key(), row) == null)
@@ -209,15 +232,24 @@ final class AvailableRows implements RowStore {
     @Override
     public void write(Map<Bytes, @Nullable Bytes> values) {
         writes.requireWritable(table);
-        for (RowEdit row : find(List.copyOf(values.keySet()))) {
-            writes.held()
-                    .put(
-                            format,
-                            row.with(
-                                    values.get(row.key()),
-                                    Objects.requireNonNullElse(
-                                            intents.remove(row.key()), List.of())));
+        OrderedWrites ordered = format.constraints().ordersWrites() ? writes.ordered(format) : null;
+        List<RowEdit> toOrder = new ArrayList<>(0);
+        for (RowEdit row :
+                find(
+                        ordered == null
+                                ? List.copyOf(values.keySet())
+                                : claims.rowsAmong(values.keySet()))) {
+            RowEdit next =
+                    row.with(
+                            values.get(row.key()),
+                            Objects.requireNonNullElse(intents.remove(row.key()), List.of()));
+            if (ordered != null && ordered.isOrdered(row, next)) toOrder.add(next);
+            else writes.hold(format, next);
             if (locked.remove(row.key()) != null) lockedBytes -= HeldRows.sizeOf(row);
         }
+        if (ordered == null) return;
+        for (RowEdit edit : ordered.order(toOrder)) writes.hold(format, edit);
+        for (Bytes key : values.keySet())
+            if (claims.isClaim(key)) ordered.writeClaim(key, values.get(key));
     }
 }

@@ -11,6 +11,7 @@ import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvCursor;
+import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.ReadLevel;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of an available table outside transactions, for schema changes and jobs. As a
@@ -30,7 +32,7 @@ public final class AvailableStorage implements WriteTarget {
     private final TableDefinition table;
     private final String keyspace;
     private final RowCells format;
-    private final KvCells store;
+    final KvCells store;
 
     public AvailableStorage(Database database, TableDefinition table) {
         this.database = database;
@@ -53,6 +55,15 @@ public final class AvailableStorage implements WriteTarget {
 
     @Override
     public List<@Nullable Bytes> lockForWrite(List<Bytes> keys) {
+        return new Claims(table)
+                .read(
+                        keys,
+                        claims ->
+                                database.store().conversions().getAll(database.keyspace(), claims),
+                        this::rows);
+    }
+
+    private List<@Nullable Bytes> rows(List<Bytes> keys) {
         List<@Nullable Bytes> rows = new ArrayList<>();
         for (Cells cells :
                 store.getAll(
@@ -64,11 +75,48 @@ public final class AvailableStorage implements WriteTarget {
 
     @Override
     public void write(Map<Bytes, @Nullable Bytes> values) {
+        write(values, 1);
+    }
+
+    /// The rows replace those with lower timestamps.
+    public void write(Map<Bytes, @Nullable Bytes> values, long timestamp) {
+        var claims = new Claims(table);
+        if (claims.areAmong(values.keySet())) {
+            KvIngest main = database.store().ingest(database.keyspace(), database.waitLimit());
+            values.forEach((key, owner) -> {
+                if (!claims.isClaim(key)) return;
+                if (owner == null) main.delete(key);
+                else main.put(key, owner);
+            });
+            main.flush();
+        }
         store.load(
                 keyspace,
-                values.keySet().stream()
-                        .flatMap(key -> format.replacing(key, values.get(key), 1).stream())
+                claims.rowsAmong(values.keySet()).stream()
+                        .flatMap(key ->
+                                format
+                                        .replacing(
+                                                key,
+                                                values.get(key),
+                                                timestamp,
+                                                () -> store.owners(keyspace).recent())
+                                        .stream())
                         .toList());
+    }
+
+    /// SQL's keys with encoded cells. It reads a page when that is needed.
+    Stream<List<KvPage.Entry>> pages(Function<KvScan, KvPage> source) {
+        var cursor =
+                new KvCursor(
+                        scan -> CellLayout.scan(table, scan, source),
+                        KvScan.ofPrefix(
+                                keyspace, StorageKeys.prefix(table.storage().id()), PAGE_ROWS));
+        return Stream.generate(
+                        () -> {
+                            database.waitLimit().check();
+                            return cursor.nextPage();
+                        })
+                .takeWhile(page -> !page.isEmpty());
     }
 
     @Override
@@ -84,7 +132,7 @@ public final class AvailableStorage implements WriteTarget {
 
     /// Gives the rows of all replicas their entries in these indexes. An entry is no older than
     /// now, because a restore may have brought its deletion.
-    void fill(List<Integer> storageIds) {
+    public void fill(List<Integer> storageIds) {
         fill(storageIds, store::scanAllReplicas);
     }
 
@@ -99,9 +147,8 @@ public final class AvailableStorage implements WriteTarget {
                         .filter(index -> storageIds.contains(index.stored().storageId()))
                         .toList();
         if (indexes.isEmpty()) return;
-        KvScan all = KvScan.ofPrefix(keyspace, StorageKeys.prefix(table.storage().id()), PAGE_ROWS);
-        new KvCursor(scan -> CellLayout.scan(table, scan, source), all)
-                .forEachPage(page -> {
+        pages(source)
+                .forEach(page -> {
                     List<Mutation.Put> entries = new ArrayList<>();
                     for (KvPage.Entry row : page) {
                         Cells cells = Cells.decode(row.value());

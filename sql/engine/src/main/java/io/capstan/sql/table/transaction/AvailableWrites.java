@@ -5,9 +5,11 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellWriter;
+import io.capstan.sql.cell.CounterBound;
 import io.capstan.sql.cell.Intent;
 import io.capstan.sql.cell.RowCells;
-import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.cell.RowEdit;
+import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.UpdateRule;
@@ -15,7 +17,6 @@ import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
-import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.ReadLevel;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,16 +32,25 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: rows become cells only at the commit, by the newest definitions. So they have their
 /// entries in an index that was created meanwhile.
 public final class AvailableWrites {
+    /// An edit and its cells. `format` has the newest definition.
+    record Change(RowCells format, RowEdit edit, KvCells.RowWrite write) {}
+
     private final SqlTransaction transaction;
     private final Database database;
     private final Isolation isolation;
-    private final KvCells store;
+    final KvCells store;
     private final HeldRows held = new HeldRows();
     private final Map<Integer, AvailableRows> inStatement = new TreeMap<>();
 
     private @Nullable List<KvCells.RowWrite> writes;
     private final OidSet readOids = new OidSet();
     private boolean hasEndedStore;
+    private @Nullable MarkedParents parents;
+    private boolean writesConstrainedRows;
+
+    /// The keyspaces that the statement reads at all replicas.
+    private final List<String> readEverywhere = new ArrayList<>(0);
+
     final StoppedTables stopped;
 
     AvailableWrites(SqlTransaction transaction, Isolation isolation) {
@@ -56,6 +66,42 @@ public final class AvailableWrites {
         return held;
     }
 
+    public MarkedParents parents() {
+        if (parents == null) parents = new MarkedParents(transaction, this);
+        return parents;
+    }
+
+    OrderedWrites ordered(RowCells format) {
+        return new OrderedWrites(transaction, format);
+    }
+
+    void hold(RowCells format, RowEdit edit) {
+        writesConstrainedRows |= !format.constraints().isEmpty();
+        held.put(format, edit);
+    }
+
+    /// Whether it needs a [ConstrainedCommit].
+    boolean touchesConstraints() {
+        return writesConstrainedRows || parents != null;
+    }
+
+    /// For the rest of the statement.
+    public void readAllReplicas(TableDefinition table) {
+        String keyspace = table.storage().keyspace().name();
+        if (!readEverywhere.contains(keyspace)) readEverywhere.add(keyspace);
+        rows(table).forgetReads();
+    }
+
+    /// For an update that breaks this check. Returns unless other replicas may know better.
+    public void confirmViolation(TableDefinition table, Bytes key, CheckConstraint check) {
+        CounterBound.of(table, check).ifPresent(bound -> rows(table).confirmShortage(key, bound));
+    }
+
+    void rollback() {
+        stopped.rollback();
+        if (parents != null) parents.rollback();
+    }
+
     boolean hasRead(TableDefinition table) {
         return readOids.contains(table.oid());
     }
@@ -68,6 +114,8 @@ public final class AvailableWrites {
 
     void endStatement() {
         inStatement.clear();
+        readEverywhere.clear();
+        if (parents != null) parents.endStatement();
         store.forgetSuspended();
     }
 
@@ -96,14 +144,18 @@ public final class AvailableWrites {
         return read(() -> {
             if (followsOtherCommits())
                 store.completeCommits(keyspace, new TreeSet<>(keys)::contains);
-            return store.getAll(keyspace, keys, level);
+            return readEverywhere.contains(keyspace)
+                    ? store.getAtAllReplicas(keyspace, keys)
+                    : store.getAll(keyspace, keys, level);
         });
     }
 
     KvPage scan(KvScan scan, ReadLevel level) {
         return read(() -> {
             if (followsOtherCommits()) store.completeCommits(scan.keyspace(), _ -> true);
-            return store.scan(scan, level);
+            return readEverywhere.contains(scan.keyspace())
+                    ? store.scanAllReplicas(scan)
+                    : store.scan(scan, level);
         });
     }
 
@@ -144,49 +196,50 @@ public final class AvailableWrites {
     /// Makes the rows a part of the store's commit.
     void commitWith(Runnable commitStore) {
         database.waitLimit().requireThread();
-        KvTransaction others = transaction.store();
-        boolean changesSchema = transaction.schema().isChanging();
-        if (changesSchema) transaction.schema().lockVersion();
-        else others.beginStatement();
-        List<KvCells.RowWrite> rows =
-                cellsFor(changesSchema ? transaction.catalog() : expectDefinitions(others));
-        if (rows.isEmpty()) commitStore.run();
-        else store.writeWith(rows, database.reads(), others, commitStore);
+        if (transaction.schema().isChanging()) {
+            transaction.schema().lockVersion();
+            writeWith(cellsFor(transaction.catalog()), commitStore);
+            return;
+        }
+        var basis =
+                CommitBasis.read(
+                        database,
+                        transaction.store(),
+                        held.all().stream()
+                                .map(row -> row.format().table().oid())
+                                .distinct()
+                                .toList());
+        basis.expect(transaction.store());
+        writeWith(cellsFor(basis.catalog()), commitStore);
     }
 
-    private SqlCatalog expectDefinitions(KvTransaction others) {
-        List<Bytes> keys =
-                new ArrayList<>(List.of(StorageKeys.CATALOG_VERSION, StorageKeys.BATCH_GUARD));
-        held.all().stream()
-                .map(row -> row.format().table().oid())
-                .distinct()
-                .map(StorageKeys::catalogEntry)
-                .forEach(keys::add);
-        List<@Nullable Bytes> values = others.getAll(database.keyspace(), keys);
-        SqlCatalog catalog = database.readCatalog(others, values.getFirst());
-        for (int i = 1; i < keys.size(); i++)
-            others.expect(database.keyspace(), keys.get(i), values.get(i));
-        return catalog;
+    void writeWith(List<KvCells.RowWrite> rows, Runnable commitStore) {
+        if (rows.isEmpty()) commitStore.run();
+        else store.writeWith(rows, database.reads(), transaction.store(), commitStore);
     }
 
     private List<KvCells.RowWrite> cellsFor(SqlCatalog newest) {
+        return changesFor(newest).stream().map(Change::write).toList();
+    }
+
+    List<Change> changesFor(SqlCatalog newest) {
         long unixNanos = database.unixMicros() * 1_000;
         Map<Integer, RowCells> committing = new TreeMap<>();
         int random = store.randomInt();
-        List<KvCells.RowWrite> cells = new ArrayList<>();
+        List<Change> changes = new ArrayList<>();
         for (HeldRows.HeldRow row : held.all()) {
             TableDefinition table = row.format().table();
             if (isDiscarded(table)) continue;
             TableDefinition now = requireCompatible(table, newest);
-            committing
-                    .computeIfAbsent(
-                            table.oid(), _ -> now.equals(table) ? row.format() : new RowCells(now))
-                    .write(
+            RowCells format =
+                    committing.computeIfAbsent(
+                            table.oid(), _ -> now.equals(table) ? row.format() : new RowCells(now));
+            format.write(
                             row.edit(),
                             new CellWriter(unixNanos, random, hasSlots(now) ? store.slots() : null))
-                    .ifPresent(cells::add);
+                    .ifPresent(write -> changes.add(new Change(format, row.edit(), write)));
         }
-        return cells;
+        return changes;
     }
 
     /// The option proves the cluster's version to a node that has not read that yet.
@@ -196,7 +249,7 @@ public final class AvailableWrites {
     }
 
     /// Whether the transaction itself has dropped, truncated or rewritten the table since.
-    private boolean isDiscarded(TableDefinition table) {
+    boolean isDiscarded(TableDefinition table) {
         TransactionCatalog schema = transaction.schema();
         return schema.isChanging()
                 && !StoredStatistics.hasRowsOf(schema.catalog(), table)

@@ -1,6 +1,8 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.format.Feature;
+import io.capstan.sql.cell.CellConstraints;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
 import java.util.List;
@@ -8,13 +10,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
-/// The part of a node's cleaner that records and counts the conflicts which no writer has met. One
-/// thread at a time calls it.
+/// The part of a node's cleaner that records and counts the conflicts which no writer has met, and
+/// tends the constraints. One thread at a time calls it.
 ///
-/// A node sweeps the tables that it has written, and all after its start. It reads all replicas, so
-/// the later of two writers finds their conflict.
+/// A node sweeps the tables that it has written with their children, and all after its start. It
+/// reads all replicas, so the later of two writers finds their conflict.
 public final class ConflictSweep {
     /// After a sweep the node rests so many times as long.
     private static final int REST_FACTOR = 100;
@@ -24,32 +27,45 @@ public final class ConflictSweep {
     private final Set<String> dueKeyspaces = new TreeSet<>();
     private long restUntilMicros;
 
-    /// Returns whether nothing is left for a later run.
-    public boolean run(List<Database> databases) {
-        Map<String, StoredConflicts> tables = new TreeMap<>();
-        for (Database database : databases)
-            for (TableDefinition table : database.cachedCatalog().tablesWithPolicy()) {
+    /// Returns whether nothing is left for a later run. `tend` gets the tables with
+    /// [CellConstraints].
+    public boolean run(List<Database> databases, BiConsumer<Database, TableDefinition> tend) {
+        Map<String, Runnable> tables = new TreeMap<>();
+        for (Database database : databases) {
+            SqlCatalog catalog = database.cachedCatalog();
+            for (TableDefinition table : catalog.tablesWithPolicy()) {
                 if (!table.hasCells()
                         || !database.store().isKnownToAllow(Feature.CONCURRENT_VALUES)) continue;
                 String keyspace = table.storage().keyspace().name();
                 if (database.store()
                         .cells(database.keyspace(), database.waitLimit())
-                        .takeWritten(keyspace)) dueKeyspaces.add(keyspace);
-                if (dueKeyspaces.contains(keyspace))
-                    tables.put(keyspace, new StoredConflicts(database, table));
+                        .takeWritten(keyspace)) {
+                    dueKeyspaces.add(keyspace);
+                    catalog.referencesTo(table.oid())
+                            .forEach(from ->
+                                    dueKeyspaces.add(from.child().storage().keyspace().name()));
+                }
+                tables.put(
+                        keyspace,
+                        () -> {
+                            new StoredConflicts(database, table).sweep();
+                            if (!CellConstraints.of(table).isEmpty()) tend.accept(database, table);
+                        });
             }
+        }
+        tables.keySet().retainAll(dueKeyspaces);
         dueKeyspaces.retainAll(tables.keySet());
         if (!tables.isEmpty()) sweep(tables, databases.getFirst()::unixMicros);
         return dueKeyspaces.isEmpty();
     }
 
-    private void sweep(Map<String, StoredConflicts> tables, LongSupplier unixMicros) {
+    private void sweep(Map<String, Runnable> tables, LongSupplier unixMicros) {
         if (unixMicros.getAsLong() < restUntilMicros) return;
         long restMicros = 0;
         for (var table : tables.entrySet()) {
             long startMicros = unixMicros.getAsLong();
             try {
-                table.getValue().sweep();
+                table.getValue().run();
             } catch (KvException failure) {
                 restMicros += RETRY_MICROS;
                 // Each further table would wait for the same node.

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -15,7 +16,9 @@ import java.util.function.Consumer;
 /// Completes the new indexes of available tables, whose writers cannot be paused. It waits until
 /// all writers know an index, gives the earlier rows their entries, and then lets queries use it.
 /// It can stop at any point, and several can run at once.
-public record IndexFilling(Database database) {
+///
+/// @param checkKeys mends a restored table whose rows may break its keys
+public record IndexFilling(Database database, Consumer<TableDefinition> checkKeys) {
     /// Returns whether no index of the database is left to fill.
     public boolean run() {
         try {
@@ -33,7 +36,8 @@ public record IndexFilling(Database database) {
     /// For the session whose schema change has just committed.
     public void completeLatest(Consumer<Notice> notices) {
         for (TableDefinition table : database.cachedCatalog().tablesWithPolicy())
-            if (table.version() == database.publishedVersion())
+            if (table.version() == database.publishedVersion()
+                    && !CellConstraints.of(table).areUnchecked())
                 complete(table)
                         .ifPresent(why ->
                                 notices.accept(
@@ -52,13 +56,14 @@ public record IndexFilling(Database database) {
     }
 
     /// Returns what has prevented it. `table` must be committed.
-    private Optional<String> complete(TableDefinition table) {
+    public Optional<String> complete(TableDefinition table) {
         List<IndexDefinition> waiting = waitingIn(table);
         if (waiting.isEmpty()) return Optional.empty();
         try {
             var storage = new AvailableStorage(database, table);
             storage.settle();
             storage.fill(waiting.stream().map(IndexDefinition::storageId).toList());
+            if (CellConstraints.of(table).areUnchecked()) checkKeys.accept(table);
             return database.computeSeparately(transaction -> publish(transaction, table))
                     ? Optional.empty()
                     : Optional.of("the table has changed meanwhile");

@@ -229,9 +229,11 @@ public final class StatementView {
         NavigableMap<Bytes, Earlier> known = earlierIn(table);
         if (known == null) return;
         List<Bytes> missing =
-                keys.stream()
-                        .filter(key -> !known.containsKey(CellLayout.routingKey(table, key)))
-                        .toList();
+                (table.hasCells() ? new Claims(table).rowsAmong(keys) : keys)
+                        .stream()
+                                .filter(key ->
+                                        !known.containsKey(CellLayout.routingKey(table, key)))
+                                .toList();
         Iterator<@Nullable Bytes> values =
                 inSnapshot(table, transaction.rows(table), missing).iterator();
         long bytes = 0;

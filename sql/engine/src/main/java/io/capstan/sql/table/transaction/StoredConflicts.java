@@ -13,7 +13,6 @@ import io.capstan.sql.cell.RowConflicts;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvCells;
-import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.ReadLevel;
@@ -28,7 +27,6 @@ import java.util.stream.Stream;
 /// The conflicts of an available table. They are stored in its rows, so each method reads all of
 /// these.
 public final class StoredConflicts {
-    private static final int PAGE_ROWS = 1_024;
 
     /// `key` is SQL's.
     public record OfRow(Bytes key, RowConflicts conflicts) {}
@@ -51,17 +49,9 @@ public final class StoredConflicts {
     }
 
     private Stream<List<OfRow>> pages(Function<KvScan, KvPage> source) {
-        var cursor =
-                new KvCursor(
-                        scan -> CellLayout.scan(table, scan, source),
-                        KvScan.ofPrefix(
-                                keyspaceOf(table),
-                                StorageKeys.prefix(table.storage().id()),
-                                PAGE_ROWS));
-        return Stream.generate(cursor::nextPage)
-                .takeWhile(page -> !page.isEmpty())
+        return new AvailableStorage(database, table)
+                .pages(source)
                 .map(page -> {
-                    database.waitLimit().check();
                     long now = database.unixMicros();
                     return page.stream()
                             .map(row ->

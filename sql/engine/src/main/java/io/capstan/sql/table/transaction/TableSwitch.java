@@ -136,7 +136,7 @@ public final class TableSwitch {
         return true;
     }
 
-    private static Bytes increment(@Nullable Bytes count) {
+    static Bytes increment(@Nullable Bytes count) {
         return Bytes.ofLong(count == null ? 1 : count.longAt(0) + 1);
     }
 

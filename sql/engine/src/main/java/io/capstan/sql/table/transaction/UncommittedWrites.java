@@ -122,7 +122,9 @@ final class UncommittedWrites {
     }
 
     private void commitWithAvailableRows(Runnable commitStore) {
-        if (!holdsAvailableRows()) commitStore.run();
+        if (available != null && available.touchesConstraints())
+            new ConstrainedCommit(transaction).run(commitStore);
+        else if (!holdsAvailableRows()) commitStore.run();
         else if (transaction.writesBesideAvailableRows()) availableWrites().commitWith(commitStore);
         else availableWrites().commitAlone(commitStore);
     }
@@ -146,7 +148,7 @@ final class UncommittedWrites {
         database.temporary().rollback();
         tableLocks.shared.ended(store);
         store.rollback();
-        if (available != null) available.stopped.rollback();
+        if (available != null) available.rollback();
         schema.rolledBack();
     }
 }

@@ -31,6 +31,9 @@ final class ForeignKeyChecks {
     private @Nullable KeyList<KeyCheck.Kind> checks;
     private int nextAction;
 
+    /// The parents of the actions below it are [retired][AvailableChildren#retire].
+    private int retiredUntil;
+
     /// The checks that are verified or deferred, and how far each of the two has looked.
     private final BitSet handled = new BitSet();
 
@@ -47,6 +50,8 @@ final class ForeignKeyChecks {
     void rowChanged(WritableTable table, RowChange change) {
         if (change.before() != null) context.rowChanged(table.stored(), change);
         if (!table.linksRows) return;
+        for (TableLink link : table.availableLinks)
+            AvailableChildren.requireKept(link, table, change, context);
         boolean enforces =
                 (!table.enforcedChildren().isEmpty() || !table.enforcedParents().isEmpty())
                         && !context.isReplica();
@@ -100,6 +105,18 @@ final class ForeignKeyChecks {
     void runNextAction() {
         KeyList<ActionKind> all = Objects.requireNonNull(actions);
         int index = nextAction++;
+        if (index >= retiredUntil && all.kind(index).link().child().hasCells()) {
+            retiredUntil = Math.min(all.size(), index + KeyCheck.BATCH_CHECKS);
+            new AvailableChildren(context)
+                    .retire(
+                            IntStream.range(index, retiredUntil)
+                                    .mapToObj(i -> action(all.kind(i), all.key(i)))
+                                    .map(each ->
+                                            new KeyCheck(
+                                                    each.link(),
+                                                    KeyCheck.Cause.PARENT_REMOVED,
+                                                    each.oldKey())));
+        }
         action(all.kind(index), all.key(index)).run(context);
     }
 
@@ -218,7 +235,8 @@ final class ForeignKeyChecks {
     }
 
     private void add(TableLink link, KeyCheck.Cause cause, @Nullable Object[] key) {
-        context.transaction().protection().dependOnLocks(link.parent());
+        if (!link.child().hasCells())
+            context.transaction().protection().dependOnLocks(link.parent());
         context.transaction().protection().dependOnLocks(link.child());
         if (recent == null || recent.size() == MAX_RECENT) recent = new LinkedHashSet<>();
         if (!recent.add(new CheckId(link.key().oid(), cause, link.parentEntry(key)))) return;

@@ -36,7 +36,7 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
     record Kind(TableLink link, Cause cause) {}
 
     /// The most checks that are verified together.
-    private static final int BATCH_CHECKS = 4_096;
+    static final int BATCH_CHECKS = 4_096;
 
     /// One child is proof enough, but the store also reads those that the transaction has deleted.
     private static final int CHILDREN_PER_PAGE = 256;
@@ -75,7 +75,10 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
                 checks.stream().filter(check -> check.cause == Cause.ROW_WRITTEN).toList(),
                 context);
         Map<Keyspace, List<KeyCheck>> needingParent = new LinkedHashMap<>();
-        for (KeyCheck check : checks) {
+        for (KeyCheck check :
+                haveAvailableChild(checks)
+                        ? new AvailableChildren(context).verify(checks)
+                        : checks) {
             if (check.cause == Cause.KEY_WRITTEN || check.cause == Cause.ROW_WRITTEN) continue;
             context.functions().checkInterrupt();
 
@@ -89,6 +92,11 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
                     .add(new KeyCheck(link, check.cause, check.key));
         }
         needingParent.values().forEach(group -> lockParents(group, context));
+    }
+
+    private static boolean haveAvailableChild(List<KeyCheck> checks) {
+        for (KeyCheck check : checks) if (check.link.child().hasCells()) return true;
+        return false;
     }
 
     private static void lockParents(List<KeyCheck> checks, WriteContext context) {

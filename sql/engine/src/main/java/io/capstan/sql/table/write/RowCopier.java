@@ -3,20 +3,24 @@ package io.capstan.sql.table.write;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.sql.cell.CellIndex;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvConversions.Change;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.AvailableStorage;
 import io.capstan.sql.table.transaction.Database;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,7 +47,6 @@ public final class RowCopier {
     private final KvIngest ingest;
     private final ChunkCopier chunks;
     private final Optional<RowCells> sourceCells;
-    private final Optional<RowCells> targetCells;
 
     /// Far below the timestamps of users, so that their writes win whatever the clocks say.
     private long cellTimestamp;
@@ -57,7 +60,7 @@ public final class RowCopier {
         target = new WritableTable(context.names().with(context.names().catalog().with(to)), to);
         rules = new RowRules(target, context);
         sourceCells = Optional.of(from).filter(TableDefinition::hasCells).map(RowCells::new);
-        targetCells = Optional.of(to).filter(TableDefinition::hasCells).map(RowCells::new);
+
         ingest = database.store().ingest(keyspaceOf(target.stored()), database.waitLimit());
         chunks = new ChunkCopier(context, source, target.stored(), ingest, keepAlive);
     }
@@ -80,8 +83,7 @@ public final class RowCopier {
                 .gather(Gatherers.windowFixed(ROWS_PER_STEP))
                 .forEachOrdered(rows -> {
                     database.waitLimit().check();
-                    if (targetCells.isPresent()) writeCells(targetCells.get(), rows);
-                    else write(hasUniqueIndex() ? newest(rows) : rows);
+                    write(hasUniqueIndex() && sourceCells.isEmpty() ? newest(rows) : rows);
                 });
         return latest.size();
     }
@@ -98,24 +100,6 @@ public final class RowCopier {
             value = sourceCells.get().row(Cells.decode(value));
         if (value != null && VersionCopy.isCopy(key, value)) return Optional.empty();
         return Optional.of(new Change(key, value, stored.isFirst(), stored.expiry()));
-    }
-
-    /// Index entries of earlier states stay; readers of cells verify each entry.
-    private void writeCells(RowCells format, List<Change> rows) {
-        long timestamp = ++cellTimestamp;
-        database.store()
-                .cells(database.keyspace(), database.waitLimit())
-                .load(
-                        keyspaceOf(target.stored()),
-                        rows.stream()
-                                .flatMap(row ->
-                                        format
-                                                .replacing(
-                                                        targetKey(row),
-                                                        targetValue(row, null),
-                                                        timestamp)
-                                                .stream())
-                                .toList());
     }
 
     private boolean hasUniqueIndex() {
@@ -139,22 +123,54 @@ public final class RowCopier {
     private void write(List<Change> rows) {
         Map<Bytes, @Nullable Bytes> copied = copiedBefore(rows);
         Set<Bytes> removed = ownEntries(copied);
+        boolean hasCells = target.definition().hasCells();
+        Map<Bytes, @Nullable Bytes> values = new LinkedHashMap<>();
+        List<BoundIndex.Entry> entries = new ArrayList<>();
         for (Change row : rows) {
-            Bytes before = copied.get(targetKey(row));
+            Bytes before = hasCells ? null : copied.get(targetKey(row));
             Bytes value = targetValue(row, before);
             chunks.removeUnused(targetKey(row), before, value);
-            if (value == null) {
-                removed.add(targetKey(row));
-                continue;
-            }
-            ingest.put(storedKey(targetKey(row)), value, row.expiry());
-            for (BoundIndex.Entry entry : entriesOf(targetKey(row), value)) {
-                removed.remove(entry.key());
-                ingest.put(storedKey(entry.key()), entry.value());
-            }
+            if (value == null || hasCells) values.put(targetKey(row), value);
+            else ingest.put(storedKey(targetKey(row)), value, row.expiry());
+            for (BoundIndex.Entry entry : entriesOf(targetKey(row), value))
+                if (hasCells || (sourceCells.isPresent() && entry.needsCheck())) entries.add(entry);
+                else {
+                    removed.remove(entry.key());
+                    ingest.put(storedKey(entry.key()), entry.value());
+                }
         }
-        removed.forEach(key -> ingest.delete(storedKey(key)));
+        removed.forEach(key -> values.put(key, null));
+        stillClaimed(entries).forEach(entry -> values.put(entry.key(), entry.value()));
+        if (hasCells) {
+            // Index entries of earlier states stay; readers of cells verify each entry.
+            new AvailableStorage(database, target.definition()).write(values, ++cellTimestamp);
+            return;
+        }
+        values.forEach((key, value) -> {
+            if (value == null) ingest.delete(storedKey(key));
+            else ingest.put(storedKey(key), value);
+        });
         ingest.flush();
+    }
+
+    /// An available source has no snapshot for [#newest]. Its claims show which states are old.
+    private List<BoundIndex.Entry> stillClaimed(List<BoundIndex.Entry> entries) {
+        if (sourceCells.isEmpty() || entries.isEmpty()) return entries;
+        Iterator<@Nullable Bytes> owners =
+                read(source, entries.stream().map(this::claimOf).toList());
+        List<BoundIndex.Entry> claimed = new ArrayList<>();
+        for (BoundIndex.Entry entry : entries)
+            if (entry.value().equals(owners.next())) claimed.add(entry);
+        return claimed;
+    }
+
+    private Bytes claimOf(BoundIndex.Entry entry) {
+        IndexDefinition old =
+                source.definition().allIndexes().stream()
+                        .filter(index -> index.oid() == entry.index().definition().oid())
+                        .findFirst()
+                        .orElseThrow();
+        return StorageKeys.prefix(old.storageId()).concat(CellIndex.pointer(entry.key()));
     }
 
     /// The earlier states of these rows in the target, if anything else depends on them.
@@ -191,6 +207,8 @@ public final class RowCopier {
     }
 
     private Iterator<@Nullable Bytes> read(StoredTable table, List<Bytes> keys) {
+        if (table.definition().hasCells())
+            return new AvailableStorage(database, table.definition()).lockForWrite(keys).iterator();
         String keyspace = keyspaceOf(table);
         return store.getAll(
                         keyspace,

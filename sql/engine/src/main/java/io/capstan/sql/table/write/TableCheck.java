@@ -70,7 +70,8 @@ public final class TableCheck {
                     progress.accept(page.size());
                 });
         for (BoundIndex index : table.indexes())
-            if (index.definition().isValid()) countEntries(index.definition(), progress);
+            if (index.definition().isValid() && !table.definition().hasCells())
+                countEntries(index.definition(), progress);
         Keyspace keyspace = stored.definition().storage().keyspace();
         // A transaction that writes deletes its old chunks only when it commits.
         if (keyspace.transactional()
@@ -114,7 +115,7 @@ public final class TableCheck {
 
     private void checkRows(List<KeyedRow> rows) {
         rows.forEach(this::checkValues);
-        checkEntries(rows);
+        if (!table.definition().hasCells()) checkEntries(rows);
         for (TableLink link : table.parents())
             if (link.key().validated())
                 link.byHolder(rows, KeyedRow::values, context).forEach(this::checkParents);

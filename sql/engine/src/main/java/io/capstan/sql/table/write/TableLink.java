@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,7 @@ final class TableLink {
         parentIndex =
                 find(
                         holder,
-                        toPrimaryKey
+                        toPrimaryKey && !holder.hasCells()
                                 ? index -> index.kind() == IndexDefinition.Kind.REFERENCED
                                 : referenced);
     }
@@ -221,6 +222,13 @@ final class TableLink {
         for (int i = 0; i < values.length; i++)
             ValueEncoding.write(out, parent.column(key.parentColumns().get(i)).type(), values[i]);
         return out.take();
+    }
+
+    /// With what the entries of the children that have this key begin; empty if no child can have
+    /// it.
+    Optional<Bytes> childPrefix(@Nullable Object[] values) {
+        @Nullable Object[] own = conversion.toChild(values);
+        return own == null ? Optional.empty() : Optional.of(childIndex.key(own));
     }
 
     /// The entries of the children that have this key.

@@ -319,8 +319,20 @@ public sealed class TableWriter permits TreeWriter {
     }
 
     private void add(KeyedRow row, @Nullable KeyedRow predecessor, List<ChunkedValue> earlier) {
+        if (predecessor != null && table.definition().hasCells())
+            confirmViolations(row, predecessor);
         rules.validate(row.values());
         addValidated(row, predecessor, earlier);
+    }
+
+    /// A counter that is too low here may have been raised elsewhere.
+    private void confirmViolations(KeyedRow row, KeyedRow predecessor) {
+        for (WritableTable.Check check : table.checks())
+            if (rules.violates(check, row.values()))
+                context.transaction()
+                        .availableWrites()
+                        .confirmViolation(
+                                table.definition(), predecessor.key(), check.definition());
     }
 
     private void addValidated(

@@ -6,6 +6,7 @@ import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Replay;
@@ -26,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A table with its defaults, checks, indexes and foreign keys bound. Plans share it.
@@ -65,6 +67,9 @@ public final class WritableTable {
     /// checked later.
     final boolean linksRows;
 
+    /// The foreign keys from or to the table whose children are available, enforced or not.
+    final List<TableLink> availableLinks;
+
     private @Nullable WritableTable withDescendants;
     private @Nullable PartitionRouting routing;
 
@@ -91,7 +96,10 @@ public final class WritableTable {
                             .toList();
             indexes =
                     table.allIndexes().stream()
-                            .filter(index -> !index.isPrimary() && !table.hasCells())
+                            .filter(index ->
+                                    table.hasCells()
+                                            ? CellConstraints.isUniqueKey(index)
+                                            : !index.isPrimary())
                             .map(index -> new BoundIndex(table, index, scope))
                             .toList();
         } catch (SqlException error) {
@@ -131,8 +139,17 @@ public final class WritableTable {
                         .filter(found -> catalog.enforces(table.oid(), found.key()))
                         .map(found -> new TableLink(catalog, found.child(), found.key()).in(table))
                         .toList();
+        availableLinks =
+                Stream.concat(
+                                parents.stream().filter(_ -> table.hasCells()),
+                                catalog.referencesTo(table.oid()).stream()
+                                        .filter(found -> found.child().hasCells())
+                                        .map(found ->
+                                                new TableLink(catalog, found.child(), found.key())))
+                        .toList();
         linksRows =
-                !(enforcedParents.isEmpty()
+                !(availableLinks.isEmpty()
+                        && enforcedParents.isEmpty()
                         && enforcedChildren.isEmpty()
                         && deferrableKeys.isEmpty()
                         && exclusions.isEmpty());

@@ -1,0 +1,113 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Foreign keys from available tables.
+@Tag("slow")
+class AvailableChildrenTest extends AvailableCases {
+    private void createChild(String parentOptions, String action) {
+        run(
+                here,
+                "create table p (id int primary key) " + parentOptions,
+                "insert into p values (1), (2)");
+        create("p int references p " + action, "", "insert into t values (1, 1)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'',''", "'',deferrable initially deferred", "with (shards = 3),''"})
+    void theMinorityInsertsChildrenAndNobodyDeletesAParent(String options, String timing) {
+        createChild(options, timing);
+        assertFails("23503", "insert into t values (9, 9)");
+        assertFails("23503", "delete from p");
+        pass(1);
+        cut();
+        pass(5);
+        run(here, "insert into t values (2, 2)", "begin", "insert into t values (3, 1)", "commit");
+        assertFails("57P03", "insert into t values (9, 9)");
+        assertFails(there, "57P03", "delete from p where id = 2");
+        heal();
+        assertFails(there, "23503", "delete from p where id = 2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "on delete cascade,delete from p where id = 1,2|2",
+        "on delete set null,delete from p where id = 1,1|0 2|2",
+        "on update cascade,update p set id = id + 5,1|6 2|7"
+    })
+    void anActionReachesTheChildrenOfAllNodesWithoutAWait(
+            String action, String change, String rest) {
+        createChild("", action);
+        run(here, "insert into t values (2, 2)");
+        long start = world.now();
+        run(there, change);
+        assertThat(world.now() - start).isLessThan(SECOND_NANOS);
+        assertFails("23503", "insert into t values (3, 1)");
+        assertEverywhere("select id, coalesce(p, 0) from t order by id", rest);
+    }
+
+    @Test
+    void aChildWhoseParentGoesBeforeItsCommitFails() {
+        createChild("", "");
+        run(here, "begin", "insert into t values (2, 2)");
+        run(there, "delete from p where id = 2");
+        assertFails("23503", "commit");
+        run(there, "insert into p values (2)", "vacuum t");
+        pass(1);
+        cut();
+        run(here, "insert into t values (2, 2)");
+    }
+
+    @Test
+    void aParentCanReturnWithItsChildInOneTransaction() {
+        createChild("", "on delete cascade");
+        run(
+                here,
+                "begin",
+                "delete from p",
+                "insert into p values (1)",
+                "insert into t values (5, 1)",
+                "commit",
+                "vacuum t");
+        assertEverywhere("table t", "5|1");
+    }
+
+    @Test
+    void theCleanerCompletesTheCascadeOfAnAvailableParent() {
+        createChild("with (replication = multi_primary)", "on delete cascade");
+        assertFails("23503", "insert into t values (9, 9)");
+        assertFails("0A000", "update p set id = 7 where id = 2");
+        apart("insert into t values (2, 1), (3, 2)", "delete from p where id = 1");
+        runCleaner();
+        assertEverywhere("table t", "3|2");
+        assertEverywhere(
+                "select kind, lost from capstan_conflicts('t') order by column_name",
+                "orphaned|2 orphaned|1");
+    }
+
+    @Test
+    void conversionsKeepTheKey() {
+        createChild("with (replication = multi_primary)", "on delete cascade");
+        assertFails("0A000", "alter table t set (replication = raft)");
+        for (String change :
+                List.of(
+                        "p set (replication = raft)",
+                        "t set (replication = raft)",
+                        "t set (replication = quorum)",
+                        "t add q int references p")) {
+            run(there, "alter table " + change);
+            assertFails("23503", "insert into t values (9, 9)");
+        }
+        assertFails("0A000", "alter table p set (replication = multi_primary)");
+        assertFails(
+                "0A000", "begin", "set local session_replication_role = replica", "delete from p");
+        run(here, "delete from p");
+        assertEverywhere("table t", "");
+    }
+}

@@ -1,0 +1,81 @@
+package io.capstan.sqlsim;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Unique keys in available tables.
+@Tag("slow")
+class UniqueKeysTest extends AvailableCases {
+    private void createUsers() {
+        create(
+                "name text unique, bio text",
+                "",
+                "insert into t values (1, 'ada', ''), (2, 'bob', '')");
+    }
+
+    @Test
+    void aValueHasOneOwnerAtATime() {
+        createUsers();
+        assertFails("23505", "insert into t values (3, 'ada')");
+        assertFails("23505", "update t set name = 'ada' where id = 2");
+        run(there, "update t set name = 'eve' where id = 1", "delete from t where id = 2");
+        run(here, "insert into t values (2, 'ada'), (3, 'bob'), (4, null), (5, null)");
+        run(
+                here,
+                "begin",
+                "savepoint s",
+                "insert into t values (6, 'joe')",
+                "rollback to s",
+                "commit");
+        run(there, "insert into t values (7, 'joe')", "vacuum t");
+        assertEverywhere(
+                "select id, name from t where name > '' order by name", "2|ada 3|bob 1|eve 7|joe");
+    }
+
+    @Test
+    void onlyWhatClaimsOrFreesAValueNeedsAMajority() {
+        createUsers();
+        cut();
+        pass(5);
+        run(there, "update t set name = 'eve' where id = 1", "insert into t values (3, 'ada', '')");
+        pass(1);
+        run(here, "update t set name = 'ada', bio = 'new' where id = 1");
+        assertFails("57P03", "update t set name = 'joe' where id = 1");
+        assertFails("57P03", "insert into t values (4, 'joe')");
+        assertFails("57P03", "delete from t");
+        heal();
+        assertEverywhere("select * from t order by id", "1|eve|new 2|bob| 3|ada|");
+    }
+
+    @Test
+    void upsertsFindTheOwnerAlsoByAnExpression() {
+        createUsers();
+        run(here, "create unique index on t (lower(bio)) where bio <> ''");
+        run(
+                there,
+                "insert into t values (3, 'ada', 'X') on conflict (name) do update set bio = excluded.bio");
+        run(here, "insert into t values (4, 'joe', 'x') on conflict do nothing");
+        assertFails("23505", "update t set bio = 'x' where id = 2");
+        assertFails("23505", "create unique index on t (length(name))");
+        assertEverywhere("select * from t order by id", "1|ada|X 2|bob|");
+    }
+
+    @Test
+    void conversionsAndMigrationsKeepTheClaims() {
+        createUsers();
+        for (String change :
+                List.of(
+                        "alter table t set (replication = quorum)",
+                        "alter table t set (replication = raft)",
+                        "alter table t set (replication = multi_primary)",
+                        "alter table t alter bio set not null",
+                        "reindex table t",
+                        "vacuum")) {
+            run(there, change);
+            assertFails("23505", "insert into t values (3, 'ada', '')");
+        }
+        run(there, "truncate t");
+        run(here, "insert into t values (3, 'ada', '')");
+    }
+}
