@@ -3,9 +3,8 @@ package com.example.shop;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 
-/// Consistent: the last piece is sold only once.
+/// Consistent: the other tables refer to it.
 @Entity
 class Product {
     @Id String name = "";
-    int stock;
 }

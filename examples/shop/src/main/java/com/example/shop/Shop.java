@@ -10,7 +10,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.jpa.HibernatePersistenceConfiguration;
@@ -19,6 +19,7 @@ import org.hibernate.jpa.HibernatePersistenceConfiguration;
 /// the saga are Capstan's own.
 final class Shop implements AutoCloseable {
     private static final int MAX_ATTEMPTS = 10;
+    private static final String CHECK_VIOLATION = "23514";
 
     private final SessionFactory database;
     private final String payment;
@@ -27,7 +28,13 @@ final class Shop implements AutoCloseable {
         database =
                 new HibernatePersistenceConfiguration("shop")
                         .jdbcUrl(jdbcUrl)
-                        .managedClasses(Product.class, Purchase.class, CartItem.class, Rating.class)
+                        .managedClasses(
+                                Product.class,
+                                Stock.class,
+                                Purchase.class,
+                                Payment.class,
+                                CartItem.class,
+                                Rating.class)
                         .createEntityManagerFactory();
         try (InputStream file = Shop.class.getResourceAsStream("payment.yaml")) {
             payment =
@@ -36,13 +43,16 @@ final class Shop implements AutoCloseable {
         }
     }
 
-    /// Hibernate creates ordinary tables. Two statements then choose availability.
+    /// Hibernate creates ordinary tables. One statement each then chooses availability.
     void install() {
         database.getSchemaManager().create(false);
         database.inSession(session ->
                 session.doWork(connection -> {
                     connection.setAutoCommit(true);
                     try (Statement sql = connection.createStatement()) {
+                        sql.execute(
+                                "ALTER TABLE Stock SET (replication = 'multi_primary', counters = 'pieces')");
+                        sql.execute("ALTER TABLE Purchase SET (replication = 'multi_primary')");
                         sql.execute("ALTER TABLE CartItem SET (replication = 'multi_primary')");
                         sql.execute(
                                 "ALTER TABLE Rating SET (replication = 'multi_primary', counters = 'likes')");
@@ -53,13 +63,16 @@ final class Shop implements AutoCloseable {
     }
 
     /// One transaction writes a table of each kind.
-    void offer(String name, int stock) {
+    void offer(String name, int pieces) {
         var product = new Product();
         product.name = name;
-        product.stock = stock;
+        var stock = new Stock();
+        stock.product = name;
+        stock.pieces = pieces;
         var rating = new Rating();
         rating.product = name;
-        database.inTransaction(session -> List.of(product, rating).forEach(session::persist));
+        database.inTransaction(
+                session -> List.of(product, stock, rating).forEach(session::persist));
     }
 
     CartItem addToCart(String customer, String product) {
@@ -78,27 +91,46 @@ final class Shop implements AutoCloseable {
                         .executeUpdate());
     }
 
-    /// Returns false if the product is sold out. Throws on a side without a majority; after any
-    /// failure it is safe to call again.
+    /// Returns false if the product is sold out. Throws if this side has spent its share.
     boolean buy(CartItem item) {
-        if (!serializably(session -> order(session, item))) return false;
-        database.inTransaction(session ->
-                session.createMutationQuery("delete CartItem where id = ?1")
-                        .setParameter(1, item.id)
-                        .executeUpdate());
-        return true;
+        try {
+            database.inTransaction(session -> order(session, item));
+            return true;
+        } catch (PersistenceException failure) {
+            if (sqlState(failure).equals(CHECK_VIOLATION)) return false;
+            throw failure;
+        }
     }
 
-    private boolean order(Session session, CartItem item) {
-        if (session.find(Purchase.class, item.id) != null) return true;
-        Product product = session.find(Product.class, item.product);
-        if (product.stock == 0) return false;
-        product.stock--;
+    private static void order(Session session, CartItem item) {
+        if (session.createMutationQuery("delete CartItem where id = ?1")
+                        .setParameter(1, item.id)
+                        .executeUpdate()
+                == 0) return;
+        session.createMutationQuery("update Stock set pieces = pieces - 1 where product = ?1")
+                .setParameter(1, item.product)
+                .executeUpdate();
         var purchase = new Purchase();
         purchase.id = item.id;
         purchase.customer = item.customer;
-        purchase.product = product;
+        purchase.product = item.product;
         session.persist(purchase);
+    }
+
+    /// Throws on a side without a majority; after any failure it is safe to call again. Returns the
+    /// state of the payment.
+    String pay(CartItem bought) {
+        return serializably(session -> {
+            Payment earlier = session.find(Payment.class, bought.id);
+            return (earlier == null ? beginPayment(session, bought) : earlier).state;
+        });
+    }
+
+    private Payment beginPayment(Session session, CartItem item) {
+        var begun = new Payment();
+        begun.id = item.id;
+        begun.product = item.product;
+        session.persist(begun);
         // The cluster charges the customer exactly if this transaction commits.
         session.createNativeQuery(
                         "SELECT capstan_start_saga(?1, ?2, jsonb_build_object('customer', ?3))",
@@ -107,17 +139,17 @@ final class Shop implements AutoCloseable {
                 .setParameter(2, payment)
                 .setParameter(3, item.customer)
                 .getSingleResult();
-        return true;
+        return begun;
     }
 
-    private boolean serializably(Predicate<Session> work) {
+    private <T> T serializably(Function<Session, T> work) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return database.fromTransaction(session -> {
                     session.createNativeMutationQuery(
                                     "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE")
                             .executeUpdate();
-                    return work.test(session);
+                    return work.apply(session);
                 });
             } catch (PersistenceException failure) {
                 if (attempt == MAX_ATTEMPTS || !sqlState(failure).startsWith("40")) throw failure;
@@ -145,11 +177,8 @@ final class Shop implements AutoCloseable {
     }
 
     int stock(String product) {
-        return database.fromTransaction(session -> session.find(Product.class, product).stock);
-    }
-
-    String state(CartItem bought) {
-        return database.fromTransaction(session -> session.find(Purchase.class, bought.id).state);
+        return select("select pieces from Stock where product = ?1", Integer.class, product)
+                .getFirst();
     }
 
     private <T> List<T> select(String query, Class<T> type, String parameter) {

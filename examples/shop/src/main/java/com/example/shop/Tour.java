@@ -26,22 +26,26 @@ public final class Tour {
                 Shop eu = new Shop(cluster.node("eu").jdbcUrl(), bank);
                 Shop us = new Shop(cluster.node("us").jdbcUrl(), bank)) {
             us.install();
-            us.offer("anchor", 1);
+            us.offer("anchor", 3);
             until(Optional.of(0L), () -> eu.likes("anchor"));
 
             cluster.cut("eu");
-            System.out.println("\nOne anchor is in stock, and eu is cut off.");
+            System.out.println("\nThree anchors are in stock, and eu is cut off.");
             CartItem anns = browse("eu", eu, "ann");
             CartItem bobs = browse("us", us, "bob");
+            CartItem cleos = eu.addToCart("cleo", "anchor");
             show("eu", "ann buys", tryToBuy(eu, anns));
-            until(true, () -> us.buy(bobs));
-            show("us", "bob buys", until("paid", () -> us.state(bobs)));
+            show("eu", "cleo buys", tryToBuy(eu, cleos));
+            show("us", "bob buys", tryToBuy(us, bobs));
+            show("us", "dan buys", tryToBuy(us, us.addToCart("dan", "anchor")));
+            show("us", "bob pays", until("paid", () -> us.pay(bobs)));
 
             cluster.heal();
             System.out.println("\nThe network is whole again.");
             show("eu", "likes", until(2L, () -> eu.likes("anchor").orElseThrow()));
-            show("us", "ann's cart", until(List.of("anchor"), () -> us.cart("ann")));
-            show("eu", "ann buys", tryToBuy(eu, anns));
+            show("us", "cleo's cart", until(List.of("anchor"), () -> us.cart("cleo")));
+            show("eu", "ann pays", until("paid", () -> eu.pay(anns)));
+            show("eu", "cleo buys", tryToBuy(eu, cleos));
             show("bank", "charges", "ann " + bank.charges("ann") + ", bob " + bank.charges("bob"));
         }
     }

@@ -60,12 +60,12 @@ class ShopTest {
 
     /// The variable `SHOP_CUT=PT5M` makes the cut longer.
     @Test
-    void theMinorityFillsCartsThroughASmallPoolWhilePurchasesFail(TestCluster cluster)
+    void theMinorityFillsCartsThroughASmallPoolWhilePaymentsFail(TestCluster cluster)
             throws Exception {
         Duration half =
                 Duration.parse(System.getenv().getOrDefault("SHOP_CUT", "PT30S")).dividedBy(2);
         URI probe = cluster.console().resolve("/servingz");
-        eu.offer("oar", 1);
+        eu.offer("oar", 3);
         CartItem oar = eu.addToCart("eve", "oar");
         cluster.cut("eu");
         new Traffic(eu, probe, oar).requireCartsServed(half, Duration.ofSeconds(10));
@@ -73,21 +73,25 @@ class ShopTest {
         cluster.start("eu");
         try (Shop restarted = shopIn("eu")) {
             new Traffic(restarted, probe, oar).requireCartsServed(half, Duration.ofSeconds(10));
-            assertThatThrownBy(() -> restarted.buy(oar)).isInstanceOf(PersistenceException.class);
+            assertThatThrownBy(() -> restarted.pay(oar)).isInstanceOf(PersistenceException.class);
+            assertThat(restarted.buy(oar)).isTrue();
         }
     }
 
     @Test
-    void theLastPieceIsSoldOnce(TestCluster cluster) throws InterruptedException {
-        us.offer("anchor", 1);
+    void bothSidesSellAndNoPieceIsSoldTwice(TestCluster cluster) throws InterruptedException {
+        us.offer("anchor", 3);
+        until(Optional.of(0L), () -> eu.likes("anchor"));
         cluster.cut("eu");
+        for (Shop side : List.of(eu, us, us))
+            assertThat(side.buy(side.addToCart("cleo", "anchor"))).isTrue();
         CartItem bobs = eu.addToCart("bob", "anchor");
-        CartItem cleos = us.addToCart("cleo", "anchor");
-        assertThatThrownBy(() -> eu.buy(bobs)).isInstanceOf(PersistenceException.class);
-        until(true, () -> us.buy(cleos));
+        assertThatThrownBy(() -> eu.buy(bobs)).extracting(Shop::sqlState).isEqualTo("57P03");
         cluster.heal();
         until(false, () -> eu.buy(bobs));
-        assertThat(BANK.charges("bob")).isZero();
+        assertThatThrownBy(() -> eu.addToCart("bob", "unicorn"))
+                .extracting(Shop::sqlState)
+                .isEqualTo("23503");
     }
 
     @Test
@@ -95,8 +99,9 @@ class ShopTest {
         eu.offer("sail", 1);
         CartItem item = eu.addToCart("dan", "sail");
         assertThat(eu.buy(item)).isTrue();
+        assertThat(eu.pay(item)).isEqualTo("begun");
         cluster.stop("eu");
-        until("paid", () -> us.state(item));
+        until("paid", () -> us.pay(item));
         assertThat(BANK.charges("dan")).isOne();
     }
 
@@ -105,7 +110,7 @@ class ShopTest {
         us.offer("bell", 1);
         CartItem item = us.addToCart(Bank.CUSTOMER_WITHOUT_MONEY, "bell");
         assertThat(us.buy(item)).isTrue();
-        until("declined", () -> us.state(item));
-        assertThat(us.stock("bell")).isOne();
+        until("declined", () -> us.pay(item));
+        until(1, () -> us.stock("bell"));
     }
 }

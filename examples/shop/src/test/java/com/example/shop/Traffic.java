@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// Steady requests to one server of the shop, which has five connections. Every other one tries to
-/// buy `wanted`.
+/// pay for `wanted`, which needs a majority.
 ///
 /// @param probe a load balancer sends no request while it fails
 record Traffic(Shop shop, URI probe, CartItem wanted) {
@@ -28,7 +28,7 @@ record Traffic(Shop shop, URI probe, CartItem wanted) {
         List<Future<?>> judged = new ArrayList<>();
         try (ExecutorService pool = Executors.newFixedThreadPool(CONNECTIONS)) {
             for (int round = 0; round < length.dividedBy(INTERVAL); round++) {
-                var _ = pool.submit(() -> shop.buy(wanted));
+                var _ = pool.submit(() -> shop.pay(wanted));
                 Instant arrival = Instant.now();
                 Future<?> cart = pool.submit(() -> fillCart(arrival));
                 if (round >= grace.dividedBy(INTERVAL)) judged.add(cart);
