@@ -74,4 +74,17 @@ class MergedFeedTest extends AvailableCases {
                         "select replace(cursor, '.', 'm' || resolved || '.') from capstan_changes('t', 'now')");
         assertFails("55000", "select * from capstan_changes('t', '" + forged + "')");
     }
+
+    @Test
+    void aFeedEndsWhenItsKeysLoseTheirColumns() {
+        run(
+                there,
+                "create table t (id numeric(6,2) primary key) with (replication = multi_primary, shards = 1)",
+                "insert into t values (1.5)");
+        pass(1);
+        assertThat(next()).containsExactly("r{id:1.50}{id:1.50}");
+        run(there, "alter table t alter id type numeric", "delete from t");
+        pass(1);
+        assertFails("55000", "select * from capstan_changes('t', '" + cursor + "')");
+    }
 }

@@ -20,6 +20,11 @@ final class KeyTexts {
         return stay(keyOf(before), keyOf(after));
     }
 
+    /// Whether the keys have columns both times, or `_row`. No reader could match one to the other.
+    static boolean keepKind(TableDefinition before, TableDefinition after) {
+        return keyOf(before).isEmpty() == keyOf(after).isEmpty();
+    }
+
     private static boolean stay(List<Field> before, List<Field> after) {
         return before.size() == after.size()
                 && IntStream.range(0, before.size())

@@ -412,10 +412,16 @@ public final class SqlFeed implements AutoCloseable {
             if (table.storage().id() != feed.storageId)
                 return Optional.of(feed.name + " was truncated, or rewritten by ALTER TABLE");
         }
-        if (keyedName.isEmpty()) return Optional.empty();
-        if (keyedName.get().findIn(now).filter(named -> named.oid() != first.oid()).isPresent())
-            return Optional.of("another table is now called " + keyedName.get());
-        return KeyTexts.stay(table(), now.table(first.oid()))
+        if (keyedName
+                .flatMap(known -> known.findIn(now))
+                .filter(named -> named.oid() != first.oid())
+                .isPresent()) return Optional.of("another table is now called " + keyedName.get());
+        TableDefinition after = now.table(first.oid());
+        boolean keysStay =
+                keyedName.isPresent()
+                        ? KeyTexts.stay(table(), after)
+                        : KeyTexts.keepKind(table(), after);
+        return keysStay
                 ? Optional.empty()
                 : Optional.of("the keys of " + name + " have another form");
     }
