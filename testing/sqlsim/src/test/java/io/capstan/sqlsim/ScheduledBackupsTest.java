@@ -371,6 +371,24 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aMomentWithinAPauseWarnsOfMissingRows() {
+        createBaskets();
+        pass(40);
+        HybridTime running = now();
+        pass(5);
+        call(JobCall.Action.PAUSE);
+        run(sql, "INSERT INTO baskets (n) VALUES (2)");
+        pass(15);
+        HybridTime paused = now();
+        pass(1);
+        run(sql, "UPDATE baskets SET n = 0");
+        call(JobCall.Action.RESUME);
+        pass(10);
+        assertThat(at(running).manifest().gaps()).noneMatch(gap -> gap.text().contains("MISSING"));
+        assertThat(at(paused).manifest().gaps()).anyMatch(gap -> gap.text().contains("MISSING"));
+    }
+
+    @Test
     void aWriteThatAnAbsentNodeKeptFromAFullBackupIsInLaterMoments() {
         createBaskets();
         SqlConnection absent = connect(3);

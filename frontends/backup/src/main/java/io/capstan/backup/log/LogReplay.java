@@ -15,6 +15,7 @@ import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.layout.StoredCatalog;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ final class LogReplay implements MomentRows {
     /// The changes of a table from `first` on go on top of `base`. Segments that end by `floor`
     /// have none of them.
     private record Source(SavedTable base, HybridTime first, HybridTime floor) {}
+
+    /// A running log reads the available tables more often than this.
+    private static final long USUAL_LAG_SECONDS = 10;
 
     private final ChangeLog log;
     private final BackupLocation files;
@@ -194,10 +198,17 @@ final class LogReplay implements MomentRows {
     @Override
     public String mergedStates(TableId id) {
         Source source = Objects.requireNonNull(sources.get(id));
+        HybridTime bound =
+                HybridTime.max(source.first, reachedBefore.getOrDefault(id, source.floor));
+        long lagSeconds = Duration.ofMillis(time.millis() - bound.millis()).toSeconds();
         return "each row is as some replica had it at "
-                + Moment.text(
-                        HybridTime.max(source.first, reachedBefore.getOrDefault(id, source.floor)))
+                + Moment.text(bound)
                 + " or later"
+                + (lagSeconds > USUAL_LAG_SECONDS
+                        ? "; the log was "
+                                + lagSeconds
+                                + " s behind at the moment, so rows that were written in that time and again later can be older or MISSING"
+                        : "")
                 + (!avoidsLaterRows && withLaterRows.contains(id)
                         ? "; backup "
                                 + backup.id()
