@@ -18,7 +18,9 @@ import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sqlstore.NamedSqlTable;
 import io.capstan.sqlstore.SqlTableNames;
+import io.capstan.sqlstore.change.SqlTableName;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -152,6 +154,17 @@ public final class TableResolver {
         return sqlTables(databasesFor(typed, storedNames())).stream()
                 .filter(table -> table.isNamed(typed))
                 .map(NamedSqlTable::path)
+                .toList();
+    }
+
+    /// Those of these names in a SQL database that mean available tables.
+    public List<String> availableAmong(String database, Collection<String> names) {
+        Optional<SqlCatalog> catalog = catalog(database);
+        return names.stream()
+                .filter(name ->
+                        catalog.flatMap(SqlTableName.parse(name)::findIn)
+                                .filter(table -> table.hasCells())
+                                .isPresent())
                 .toList();
     }
 

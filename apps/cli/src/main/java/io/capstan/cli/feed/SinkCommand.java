@@ -101,6 +101,7 @@ public final class SinkCommand implements Runnable {
                 client -> {
                     options.resolveTables(new TableResolver(client), database);
                     SinkDefinition definition = checked(server, wanted);
+                    warnOfMissingResolvedTimes(new TableResolver(client), definition);
                     noteEarlierRows(sink.name);
                     new StandingJobs(client)
                             .create(
@@ -218,8 +219,14 @@ public final class SinkCommand implements Runnable {
                     SinkDefinition changed = options.appliedTo(view.definition());
                     if (changed.tables().size() > view.definition().tables().size())
                         noteEarlierRows(sink.name);
-                    return edited(
-                            names, changed, removed == null ? List.of() : removed, Map::remove);
+                    SinkDefinition remaining =
+                            edited(
+                                    names,
+                                    changed,
+                                    removed == null ? List.of() : removed,
+                                    Map::remove);
+                    warnOfMissingResolvedTimes(names, remaining);
+                    return remaining;
                 });
     }
 
@@ -367,5 +374,17 @@ public final class SinkCommand implements Runnable {
                         "note: consumers keep the rows that a topic had before its table joined this sink; if there are any, run: capstan sink resync "
                                 + sink
                                 + " --table TABLE");
+    }
+
+    private void warnOfMissingResolvedTimes(TableResolver names, SinkDefinition sink) {
+        if (sink.resolvedInterval().isZero() || sink.database().isEmpty()) return;
+        for (String table : names.availableAmong(sink.database(), sink.tables().keySet()))
+            terminal.err()
+                    .println(
+                            "warning: topic "
+                                    + sink.topicOf(table)
+                                    + " gets no resolved times, because "
+                                    + table
+                                    + " is an available table; its consumers must not wait for them");
     }
 }

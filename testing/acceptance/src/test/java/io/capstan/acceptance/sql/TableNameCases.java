@@ -144,7 +144,7 @@ abstract class TableNameCases {
     }
 
     @Test
-    void aSinkKeepsKeyValueAndSqlTablesApart() throws IOException {
+    void aSinkKeepsKeyValueAndSqlTablesApart() throws IOException, SQLException {
         HttpServer hook =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         hook.start();
@@ -164,6 +164,11 @@ abstract class TableNameCases {
             cluster.runCommand("sink alter named --remove-table " + stored);
             assertThat(cluster.runCommand("sink resync named --table " + stored, 64))
                     .contains("no table named.alone");
+            sql(
+                    "create table named.merged (v text primary key) with (replication = multi_primary, shards = 1)");
+            assertThat(cluster.runCommand("sink alter named --resolved 5s --table named.merged"))
+                    .containsOnlyOnce("no resolved times");
+            sql("drop table named.merged");
             cluster.runCommand("sink drop named");
         } finally {
             hook.stop(0);
