@@ -3,6 +3,7 @@ package io.capstan.node.router;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Query;
@@ -68,7 +69,8 @@ final class AbsentNodes {
                                 node -> node.equals(context.self()) || isAskedOrAbsent(each, node));
     }
 
-    /// The reads of a transaction, the steps that end it, and what SQL does beside transactions.
+    /// The reads of a transaction, the steps that end it, what SQL does beside transactions, and a
+    /// client's reads of the catalog.
     private boolean isAwaitedAtLeader(RoutedRequest each, ShardDescriptor shard) {
         boolean isLinearizable = each.request.level() instanceof Consistency.Linearizable;
         return switch (each.request.operation()) {
@@ -78,7 +80,11 @@ final class AbsentNodes {
                     TransactionQuery.ReleaseLocks _ ->
                     true;
             case TransactionQuery.Read _ -> isLinearizable;
-            case Query.Get _, Query.Scan _ -> isLinearizable && isOfSql(shard);
+            case Query.Get _, Query.Scan _ ->
+                    isLinearizable
+                            && (isOfSql(shard)
+                                    || (shard.shard().equals(ShardId.SYSTEM)
+                                            && each.request.origin().isClient()));
             case Command.ConditionalWrite _ -> isOfSql(shard);
             default -> false;
         };

@@ -69,8 +69,9 @@ final class RefusalRules {
     static Refusal noMajority(ShardDescriptor shard, Catalog catalog, Predicate<NodeId> isAlive) {
         String table = catalog.table(shard.table()).map(TableEntry::name).orElse("(dropped)");
         var silent = shard.members().stream().map(Member::node).filter(isAlive.negate()).toList();
+        // By NO_LEADER, clients know that they should look a name up in a copy of the catalog.
         return new Refusal(
-                ErrorCode.NO_QUORUM,
+                shard.shard().equals(ShardId.SYSTEM) ? ErrorCode.NO_LEADER : ErrorCode.NO_QUORUM,
                 String.format(
                         Locale.ROOT,
                         "shard %s of table %s has no majority: this node cannot reach %s; retry, or use another node",
