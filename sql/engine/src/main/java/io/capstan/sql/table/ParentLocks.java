@@ -26,7 +26,7 @@ record ParentLocks(StoredTable table, RowStore store, TableContext context) {
 
     /// The newest values of the rows; null for one that is absent or skipped.
     List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
-        if (table.referencedKeys().isEmpty()) return store.lock(keys, lock);
+        if (!hasEntries()) return store.lock(keys, lock);
         boolean skips = lock.waitPolicy() == RowLock.WaitPolicy.SKIP_LOCKED;
         if (lock.waitPolicy() == RowLock.WaitPolicy.NOWAIT
                 || (!skips && keys.size() > MAX_CAREFUL_ROWS)) return lockInTurn(keys, lock);
@@ -35,9 +35,14 @@ record ParentLocks(StoredTable table, RowStore store, TableContext context) {
         return values;
     }
 
+    /// The children of an available parent lock nothing, and its deletion must need no majority.
+    private boolean hasEntries() {
+        return !table.referencedKeys().isEmpty() && !table.definition().hasCells();
+    }
+
     void undoLock(Bytes key) {
         List<Bytes> keys = new ArrayList<>(List.of(key));
-        if (!table.referencedKeys().isEmpty()) {
+        if (hasEntries()) {
             // Only a lock is sure to return the newest row. This one needs no request.
             keys.addAll(entriesOf(key, store.lock(List.of(key), RowLock.FOR_DELETE).getFirst()));
             store.undoLock(List.of(key));
